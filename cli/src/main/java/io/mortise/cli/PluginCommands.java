@@ -59,6 +59,18 @@ final class PluginCommands {
         }
     }
 
+    /** Prints a plugin that was started, or fails if it has failed on another node. */
+    private static void printStarted(BrokerCommand command, JsonNode plugin) {
+        if (plugin.path("nodes")
+                .valueStream()
+                .anyMatch(it -> BrokerCommand.text(it, "state").equals("FAILED"))) {
+            throw CommandFailure.refused(
+                    "plugin '%s' is installed and runs on the active node, but has failed on another node: %s"
+                            .formatted(BrokerCommand.text(plugin, "id"), otherNodes(plugin)));
+        }
+        print(command, plugin, "active");
+    }
+
     /** Prints a plugin whose version was changed, and what became of its connections. */
     private static void printReplaced(BrokerCommand command, JsonNode plugin) {
         print(command, plugin, BrokerCommand.text(plugin, "state").toLowerCase(Locale.ROOT));
@@ -148,7 +160,7 @@ final class PluginCommands {
 
         @Override
         void run(ControlClient broker) {
-            print(this, bring(broker, "", bundle), "active");
+            printStarted(this, bring(broker, "", bundle));
         }
     }
 
@@ -186,7 +198,7 @@ final class PluginCommands {
         @Override
         void run(ControlClient broker) {
             String path = "/plugins/" + encoded(id) + "/start";
-            print(this, broker.send("POST", path, null), "active");
+            printStarted(this, broker.send("POST", path, null));
         }
     }
 

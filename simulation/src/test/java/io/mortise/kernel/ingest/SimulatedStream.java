@@ -141,7 +141,7 @@ public final class SimulatedStream {
         uploading.close();
         gate.close();
         intake.close();
-        lanes.close();
+        lanes.close(false);
     }
 
     private void later(Runnable task) {

@@ -32,6 +32,14 @@ public interface Session {
     void useStrategies(ShareStrategies strategies);
 
     /**
+     * Makes a publish of QoS 1 fail if its outcome is unknown after a failure, for a protocol that
+     * never repeats a message. The message may have been stored then. Without this call, a broker
+     * node sends it to the next active node, which may store it again. Call it before the first
+     * publish.
+     */
+    void neverStoreTwice();
+
+    /**
      * Starts delivery. Deliveries that were still in flight are repeated first, through {@link
      * Receiver#deliver} with the duplicate flag and through {@link Receiver#release}. The backlog
      * follows, and then new messages. Call this once, after the connection has been confirmed to

@@ -3,6 +3,7 @@
 
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 
@@ -23,6 +24,13 @@ public interface StatelessProtocolContext extends ProtocolContext {
      * it before telling a client that something does not exist. It waits through a failover.
      */
     void sync(Executor executor, Runnable task);
+
+    /**
+     * Returns true if a partition may have records that this node learns of only later, because
+     * none of its clients reads it. Call {@link #sync} then, before telling a client that it has
+     * reached the end.
+     */
+    boolean mayLag(Partition partition);
 
     /**
      * Opens a connection to the same listener of the active node, on behalf of an authenticated

@@ -24,7 +24,15 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,12 +40,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -178,6 +193,81 @@ class BrokerNodesTest {
             publisher.publish("wills/kept/none", 1, "none").join();
             assertThat(watcher.receiveUntil("none")).containsExactly("none");
         }
+    }
+
+    @Test
+    void aPlannedStopStoresEachPublishOnce() throws Exception {
+        try (var publisher = device(first, "once-publisher");
+                var background = Executors.newSingleThreadExecutor()) {
+            publisher.publish("once/a", 1, "0").join();
+            Future<?> failover =
+                    background.submit(
+                            () -> {
+                                cluster.failOver();
+                                return null;
+                            });
+            var unanswered = new ArrayDeque<CompletableFuture<?>>();
+            int count = 1;
+            while (!failover.isDone()) {
+                var _ = publisher.publish("once/a", 0, Integer.toString(count++));
+                unanswered.add(publisher.publish("once/a", 1, Integer.toString(count++)));
+                if (unanswered.size() > 8) {
+                    unanswered.remove().join();
+                }
+            }
+            failover.get();
+            unanswered.forEach(CompletableFuture::join);
+
+            assertThat(cluster.read("once"))
+                    .map(it -> it.substring(it.indexOf('=') + 1))
+                    .isEqualTo(numbers(count));
+        }
+    }
+
+    @Test
+    void aFetchAtTheOutdatedEndOfAnUnreadPartitionGetsTheTrueEnd() throws Exception {
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", cluster.bootstrap(), "linger.ms", 0);
+        try (var producer =
+                        new KafkaProducer<>(
+                                config, new StringSerializer(), new StringSerializer());
+                var socket = new Socket(InetAddress.getLoopbackAddress(), first.port("kafka"))) {
+            for (int index = 0; index < 4; index++) {
+                var record = new ProducerRecord<>("outdated", index, "key", "value");
+                producer.send(record).get();
+                producer.send(record).get();
+
+                assertThat(fetchedEnd(socket, new TopicPartition("outdated", index), 1))
+                        .isEqualTo(2);
+            }
+        }
+    }
+
+    /** Returns the high watermark in the response to a fetch that does not wait. */
+    private static long fetchedEnd(Socket socket, TopicPartition partition, long offset)
+            throws IOException {
+        short version = 12;
+        var asked =
+                new FetchRequest.PartitionData(
+                        Uuid.ZERO_UUID, offset, -1, 1 << 20, Optional.empty());
+        var header = new RequestHeader(ApiKeys.FETCH, version, "test", 1);
+        byte[] request =
+                Utils.toArray(
+                        FetchRequest.Builder.forConsumer(version, 0, 1, Map.of(partition, asked))
+                                .build(version)
+                                .serializeWithHeader(header));
+        socket.getOutputStream()
+                .write(
+                        ByteBuffer.allocate(Integer.BYTES + request.length)
+                                .putInt(request.length)
+                                .put(request)
+                                .array());
+        var in = new DataInputStream(socket.getInputStream());
+        var response =
+                (FetchResponse)
+                        AbstractResponse.parseResponse(
+                                ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
+        return response.data().responses().getFirst().partitions().getFirst().highWatermark();
     }
 
     @Test

@@ -3,11 +3,18 @@
 package io.mortise.tests.nats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.cluster.ClusterProcesses;
 import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
+import io.mortise.tests.process.KafkaRead;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +31,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,6 +44,8 @@ import java.util.stream.Stream;
 @Tag("system")
 @Tag("no-rerun")
 class NatsFailoverTest {
+    private static final long PUBLISH_INTERVAL_NANOS = 100_000;
+
     @TempDir Path folder;
 
     @Test
@@ -60,7 +74,13 @@ class NatsFailoverTest {
             cluster.await("the broker node", serving::ready);
             try (var _ =
                     new ServerSocket(ports.get(brokerNode), 1, InetAddress.getLoopbackAddress())) {
-                cluster.node(active).command("plugin", "install", "protocol-nats");
+                assertThatThrownBy(
+                                () ->
+                                        cluster.node(active)
+                                                .command("plugin", "install", "protocol-nats"))
+                        .hasMessageContainingAll(
+                                "has failed on another node", "node 1000", "is in use");
+                assertThat(cluster.node(active).command("plugin", "list")).contains("is in use");
                 cluster.await(
                         "a health report that refers to the log",
                         () ->
@@ -123,6 +143,75 @@ class NatsFailoverTest {
                     .filteredOn("x"::equals)
                     .hasSize(500);
         }
+    }
+
+    @Test
+    void publishesThroughABrokerNodeAreNeverStoredTwice() throws Exception {
+        List<Integer> ports = Stream.generate(FreePorts::next).limit(4).toList();
+        try (var cluster = new ClusterProcesses(folder, 3, NatsTransports.PLUGINS)) {
+            int brokerNode = cluster.addBrokerNode();
+            for (int id = 0; id < ports.size(); id++) {
+                cluster.reconfigure(
+                        id, "listeners:\n", "$0  nats: {port: " + ports.get(id) + "}\n");
+            }
+            int first = cluster.start().awaitInSync();
+            cluster.await("the broker node", cluster.node(brokerNode)::ready);
+            cluster.node(first).command("plugin", "install", "protocol-nats");
+            String url = "nats://127.0.0.1:" + ports.get(brokerNode);
+
+            List<Integer> sent = publishDuring(url, "stopped", () -> cluster.stop(first));
+            assertThat(stored(cluster, "stopped")).isEqualTo(sent);
+
+            cluster.restart(first);
+            int second = cluster.awaitInSync();
+            var _ =
+                    publishDuring(
+                            url,
+                            "killed",
+                            () -> {
+                                cluster.kill(second);
+                                return null;
+                            });
+            assertThat(stored(cluster, "killed")).doesNotHaveDuplicates().isSorted();
+        }
+    }
+
+    /** Publishes numbers from before a fault until after it, and returns them. */
+    private static List<Integer> publishDuring(String url, String subject, Callable<?> fault)
+            throws Exception {
+        try (var client = Nats.connect(JavaService.options(url).build());
+                var background = Executors.newSingleThreadExecutor()) {
+            int count = 0;
+            client.publish(subject, Integer.toString(count++).getBytes(UTF_8));
+            client.flush(JavaService.TIMEOUT);
+            Future<?> failing = background.submit(fault);
+            while (!failing.isDone()) {
+                client.publish(subject, Integer.toString(count++).getBytes(UTF_8));
+                LockSupport.parkNanos(PUBLISH_INTERVAL_NANOS);
+            }
+            failing.get();
+            Await.until("a confirmed flush", () -> flushes(client));
+            return IntStream.range(0, count).boxed().toList();
+        }
+    }
+
+    /** Returns false if the connection closes because the outcome of a publish is unknown. */
+    private static boolean flushes(Connection client) {
+        try {
+            client.flush(JavaService.TIMEOUT);
+            return true;
+        } catch (TimeoutException _) {
+            return false;
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static List<Integer> stored(ClusterProcesses cluster, String topic)
+            throws InterruptedException {
+        return KafkaRead.all(cluster.node(cluster.awaitActive()).bootstrap(), topic).stream()
+                .map(it -> Integer.valueOf(it.value()))
+                .toList();
     }
 
     /** The backlog exceeds the credit of the members, so most of it waits on the active node. */

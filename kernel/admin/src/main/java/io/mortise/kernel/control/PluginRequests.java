@@ -221,6 +221,7 @@ public final class PluginRequests implements AdminResource {
             throws IOException {
         MemberBundles member = requireNonNull(host.member());
         try {
+            member.peers().requireReachable();
             BundleFile received = receive(query, body);
             try {
                 return member.offering(

@@ -79,9 +79,11 @@ public final class NodeStream {
 
     private final class StreamReply implements Reply {
         private final int id;
+        private final boolean write;
 
-        StreamReply(int id) {
+        StreamReply(int id, boolean write) {
             this.id = id;
+            this.write = write;
         }
 
         @Override
@@ -97,6 +99,9 @@ public final class NodeStream {
         private void answer(Op op, Body body) {
             if (id != NO_RESPONSE) {
                 enqueue(new Frame(op, id, body.encode(), null));
+            }
+            if (write) {
+                writeAnswered();
             }
         }
     }
@@ -114,11 +119,18 @@ public final class NodeStream {
     private final List<Runnable> closeListeners = new ArrayList<>();
     private final Queue<Runnable> congested = new ArrayDeque<>();
 
+    /** The writes that have been passed to a handler and not answered, and 1 until a drain. */
+    private final AtomicInteger openWrites = new AtomicInteger(1);
+
+    private final CompletableFuture<Void> writesAnswered = new CompletableFuture<>();
+
     /** The rest of the body that is being written. */
     private ByteBuf writing = Unpooled.EMPTY_BUFFER;
 
     private int lastId;
     private boolean heard;
+    private boolean draining;
+    private volatile boolean drained;
     private volatile boolean closed;
 
     /**
@@ -133,6 +145,12 @@ public final class NodeStream {
                 .setWriteBufferWaterMark(
                         new WriteBufferWaterMark(2 * PIECE_BYTES, 8 * PIECE_BYTES));
         channel.pipeline().addLast(new Inbound());
+        on(
+                Signal.DRAINED,
+                reply -> {
+                    drained = true;
+                    reply.complete(null);
+                });
     }
 
     public EventLoop loop() {
@@ -161,6 +179,44 @@ public final class NodeStream {
 
     public boolean isClosed() {
         return closed;
+    }
+
+    /**
+     * Ignores all further writes of the other node, and sends {@link Signal#DRAINED} after the
+     * response to the last earlier one. That node then knows the outcome of every write: it has
+     * either been answered or had no effect. Call it at most once.
+     *
+     * @return a future that completes when the other node has received the signal, or the stream
+     *     has closed
+     */
+    public CompletableFuture<Void> drain() {
+        var confirmed = new CompletableFuture<Void>();
+        onClose(() -> confirmed.complete(null));
+        var _ =
+                writesAnswered.thenRun(
+                        () -> call(Signal.DRAINED, (_, _) -> confirmed.complete(null)));
+        draining = true;
+        writeAnswered();
+        return confirmed;
+    }
+
+    private void writeAnswered() {
+        if (openWrites.decrementAndGet() == 0) {
+            writesAnswered.complete(null);
+        }
+    }
+
+    /** Returns true once this node has called {@link #drain}. */
+    public boolean isDraining() {
+        return draining;
+    }
+
+    /**
+     * Returns true if the other node has completed a {@link #drain}, so that no unanswered write
+     * has taken effect. Thread-safe.
+     */
+    public boolean isDrained() {
+        return drained;
     }
 
     /** Returns true if bytes have arrived since the last call. */
@@ -308,8 +364,19 @@ public final class NodeStream {
             case REFUSAL ->
                     requireNonNull(pending.remove(id))
                             .completed(Unpooled.EMPTY_BUFFER, Refused.read(body).refusal());
-            default -> requireNonNull(handlers.get(op), op::name).handle(body, new StreamReply(id));
+            default -> dispatch(op, id, body);
         }
+    }
+
+    private void dispatch(Op op, int id, ByteBuf body) {
+        boolean write = op.isWrite();
+        if (write) {
+            if (draining) {
+                return;
+            }
+            openWrites.incrementAndGet();
+        }
+        requireNonNull(handlers.get(op), op::name).handle(body, new StreamReply(id, write));
     }
 
     private final class Inbound extends SimpleChannelInboundHandler<ByteBuf> {

@@ -97,7 +97,13 @@ public enum Op {
     // The counts of a shared subscription, from feature level 23 on.
     GROUP_PROGRESS(62),
     // Several publishes of one session, from feature level 23 on.
-    PUBLISH_RUN(63);
+    PUBLISH_RUN(63),
+
+    // The planned stop of the active node, from feature level 23 on.
+    DRAINED(64),
+
+    // The plugins that have failed on a broker node, from feature level 23 on.
+    FAILED_PLUGINS(65);
 
     private static final @Nullable Op[] BY_CODE = new Op[1 << Byte.SIZE];
 
@@ -128,5 +134,10 @@ public enum Op {
 
     public int code() {
         return code;
+    }
+
+    /** Returns true for the requests that append records, and those that must follow them. */
+    boolean isWrite() {
+        return this == NUMBERED || this == APPEND || this == BARRIER;
     }
 }

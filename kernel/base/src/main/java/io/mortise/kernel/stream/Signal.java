@@ -15,6 +15,9 @@ public enum Signal implements Request {
     SYNC(Op.SYNC),
     /** The broker node has named all its sessions. */
     LISTED(Op.LISTED),
+    /** The active node has answered all writes that it has applied, and applies no further one. */
+    DRAINED(Op.DRAINED),
+
     /** Asks a broker node for its clients. */
     CLIENTS(Op.CLIENTS),
 

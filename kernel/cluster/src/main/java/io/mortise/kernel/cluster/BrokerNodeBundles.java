@@ -47,6 +47,11 @@ public record BrokerNodeBundles(ActiveNodeLink link, boolean runsConnectors)
     }
 
     @Override
+    public void requireReachable() {
+        throw notAMember();
+    }
+
+    @Override
     public boolean isActive() {
         return false;
     }

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +36,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /** Reaches the plugin hosts of the other members over the peer link. Thread-safe. */
 public final class ClusterBundlePeers implements BundlePeers {
@@ -131,7 +131,8 @@ public final class ClusterBundlePeers implements BundlePeers {
         for (int polls = 0;
                 polls < MAX_POLLS
                         && node.replicator().role() == Role.ACTIVE
-                        && node.peers().stream().anyMatch(it -> isBehind(it, version));
+                        && (node.peers().stream().anyMatch(it -> isBehind(it, version))
+                                || brokerNodes.anyIsBehind(version));
                 polls++) {
             LockSupport.parkNanos(this, POLL_NANOS);
         }
@@ -202,16 +203,11 @@ public final class ClusterBundlePeers implements BundlePeers {
 
     @Override
     public List<NodeState> states(PluginStatus own) {
-        return Stream.concat(
-                        Stream.of(
-                                new NodeState(
-                                        node.nodeId(),
-                                        own.version(),
-                                        own.state().name(),
-                                        own.reason())),
-                        node.peers().stream().map(it -> state(it, own.id())))
-                .sorted(Comparator.comparingInt(NodeState::id))
-                .toList();
+        List<NodeState> states = new ArrayList<>(brokerNodes.failuresOf(own.id()));
+        states.add(new NodeState(node.nodeId(), own.version(), own.state().name(), own.reason()));
+        node.peers().forEach(it -> states.add(state(it, own.id())));
+        states.sort(Comparator.comparingInt(NodeState::id));
+        return states;
     }
 
     private static NodeState state(PeerStatus peer, String id) {

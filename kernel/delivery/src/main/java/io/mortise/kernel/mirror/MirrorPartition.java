@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.delivery.append.PartitionOrder;
 import io.mortise.kernel.delivery.read.ReadSource;
+import io.mortise.kernel.mirror.MirrorFrames.Advance;
 import io.mortise.kernel.mirror.MirrorFrames.Batches;
 import io.mortise.kernel.mirror.MirrorFrames.FetchPostings;
 import io.mortise.kernel.mirror.MirrorFrames.FindOffset;
@@ -59,6 +60,9 @@ final class MirrorPartition implements Partition, Postings.Remote {
     private static final int MAX_DAMAGED_OFFSETS = 1_024;
     private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** Longer than the time for which {@link MirrorSource} keeps a partition quiet. */
+    private static final long MAYBE_QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private record State(LogBounds bounds, List<EpochEnd> earlierEpochs) {}
 
     private final Mirrors mirrors;
@@ -75,6 +79,9 @@ final class MirrorPartition implements Partition, Postings.Remote {
 
     /** The end that the log had when this node last saw its topic packed. */
     private volatile long packedEnd;
+
+    /** When the log last grew without its batches being pushed; null after the next read. */
+    private volatile @Nullable Long unwatchedGrowthNanos;
 
     private long readNanos;
 
@@ -112,6 +119,19 @@ final class MirrorPartition implements Partition, Postings.Remote {
         state = new State(bounds, epochs);
         listeners.signal();
         stamps.follow(bounds.firstPending());
+    }
+
+    /** Called before new offsets are shown. */
+    void advancing(Advance advance, long nowNanos) {
+        if (advance.bounds().end() > highWatermark()) {
+            unwatchedGrowthNanos = advance.pushed().isEmpty() ? nowNanos : null;
+        }
+    }
+
+    /** Returns true if the active node may be holding newer offsets back. */
+    boolean mayBeQuiet(long nowNanos) {
+        Long grown = unwatchedGrowthNanos;
+        return grown != null && nowNanos - grown < MAYBE_QUIET_NANOS;
     }
 
     /** Returns true if no read has occurred for {@link #UNREAD_NANOS}. Called for each push. */
@@ -280,6 +300,7 @@ final class MirrorPartition implements Partition, Postings.Remote {
     private void answered(Read read, ReadResult result) {
         switch (result) {
             case Batches(Chunk found, List<AbortedTransaction> aborted) -> {
+                unwatchedGrowthNanos = null;
                 mirrors.add(this, found);
                 Chunk chunk =
                         found.bytes().readableBytes() > read.maxBytes()

@@ -98,6 +98,14 @@ public final class Mirrors {
         direct = new DirectReads(store, stubReads, services.scheduler());
     }
 
+    /**
+     * Returns true if a mirror's offsets may be older than the latency of the stream. Thread-safe.
+     */
+    public boolean mayLag(Partition partition) {
+        return partition instanceof MirrorPartition mirror
+                && mirror.mayBeQuiet(services.clock().nanoTime());
+    }
+
     /** Applies the offsets that arrive on a stream. */
     public void follow(NodeStream stream) {
         stream.on(Op.OFFSETS, Offsets::read, (offsets, _) -> apply(stream, offsets));
@@ -113,6 +121,7 @@ public final class Mirrors {
             MirrorPartition mirror = find(it.partition(), it.bounds(), it.earlierEpochs());
             if (mirror != null) {
                 it.pushed().forEach(chunk -> pushed(stream, mirror, chunk));
+                mirror.advancing(it, services.clock().nanoTime());
                 expect(mirror, it.bounds(), it.earlierEpochs() != null);
                 showing.add(() -> mirror.show(it.bounds(), it.earlierEpochs()));
             }

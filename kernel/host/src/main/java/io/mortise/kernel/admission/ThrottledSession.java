@@ -120,6 +120,11 @@ final class ThrottledSession implements Session {
     }
 
     @Override
+    public void neverStoreTwice() {
+        session.neverStoreTwice();
+    }
+
+    @Override
     public void start() {
         session.start();
     }

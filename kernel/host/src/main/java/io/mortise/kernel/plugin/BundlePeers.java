@@ -42,7 +42,10 @@ public interface BundlePeers {
     /** Like {@link #stage}, for the {@link SharedJars} that are installed under a name. */
     void stageJars(String name, List<String> jars);
 
-    /** Waits for a limited time until the members in sync have followed the last change. */
+    /**
+     * Waits for a limited time until the members in sync and the broker nodes have followed the
+     * last change.
+     */
     void awaitFollowers();
 
     /**
@@ -58,11 +61,16 @@ public interface BundlePeers {
     /** Returns true if this node is the active one. */
     boolean isActive();
 
-    /** Returns the state of a plugin on every member. */
+    /**
+     * Returns the state of a plugin on every member, and on the broker nodes where it has failed.
+     */
     List<NodeState> states(PluginStatus own);
 
     /** Returns true if this node's metadata is current. */
     boolean isInSync();
+
+    /** Throws a {@link RefusedException} if other nodes cannot fetch a jar from this one. */
+    default void requireReachable() {}
 
     /** Returns true if this node runs plugins of a kind, and so needs their jars. */
     default boolean runs(String kind) {

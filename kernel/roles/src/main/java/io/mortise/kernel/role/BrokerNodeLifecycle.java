@@ -23,6 +23,8 @@ import io.mortise.kernel.cluster.BrokerHello;
 import io.mortise.kernel.cluster.BrokerLeases;
 import io.mortise.kernel.cluster.BrokerNodeBundles;
 import io.mortise.kernel.cluster.BrokerNodeTrials;
+import io.mortise.kernel.cluster.BrokerNodeTrials.FailedPlugin;
+import io.mortise.kernel.cluster.BrokerNodeTrials.FailedPlugins;
 import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClusterConfig;
@@ -42,9 +44,12 @@ import io.mortise.kernel.node.Closings;
 import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.node.PluginEnvironment;
+import io.mortise.kernel.plugin.MemberBundles;
 import io.mortise.kernel.plugin.PluginDescriptor;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.plugin.PluginState;
+import io.mortise.kernel.plugin.PluginStatus;
 import io.mortise.kernel.quota.QuotaReporter;
 import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.runtime.BrokerMemory;
@@ -76,6 +81,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -117,6 +123,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     private volatile boolean ready;
 
     private volatile boolean stopping;
+    private volatile @Nullable NodeStream lastStream;
     private long relayTerm = -1;
 
     /** Changed under this object's lock. */
@@ -230,6 +237,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                     new StatelessActivator(
                             environment,
                             broker,
+                            mirrors,
                             supervision,
                             relay,
                             core.services().find(AppendService.class),
@@ -274,6 +282,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
 
     @Override
     public void connected(NodeStream stream, ActiveNodeLink.Active active) {
+        lastStream = stream;
         mirrors.follow(stream);
         supervision.attach(stream);
         sessions.attach(stream, active.answer().term());
@@ -345,6 +354,27 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
         if (serving && core.config().remoteStorage().store() != null) {
             plugins.followDesiredStates(NodeParts.storeKinds(core));
         }
+        reportFailedPlugins();
+    }
+
+    /** Lets the active node's plugin commands wait for this node, and name its failures. */
+    private void reportFailedPlugins() {
+        NodeStream current = lastStream;
+        if (current == null
+                || !link.metadata().featureLevel().includes(FeatureLevel.SAFE_DEFAULTS)) {
+            return;
+        }
+        MemberBundles bundles = requireNonNull(plugins.member());
+        Map<String, FailedPlugin> failed = new TreeMap<>();
+        bundles.problems().forEach((id, why) -> failed.put(id, new FailedPlugin(id, null, why)));
+        for (PluginStatus it : plugins.list()) {
+            if (it.state() == PluginState.FAILED) {
+                failed.put(
+                        it.id(),
+                        new FailedPlugin(it.id(), it.version(), String.valueOf(it.reason())));
+            }
+        }
+        current.send(new FailedPlugins(bundles.followedVersion(), List.copyOf(failed.values())));
     }
 
     private @Nullable String findObstacle(List<String> authenticators) {

@@ -23,6 +23,7 @@ import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.publish.TopicRoutes;
 import io.mortise.kernel.listener.Client;
 import io.mortise.kernel.listener.DedicatedLoop;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.MetadataFeed;
 import io.mortise.kernel.metadata.NodeJson;
 import io.mortise.kernel.mirror.MirrorSource;
@@ -56,6 +57,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Registers and serves broker nodes on the active node. Thread-safe. */
@@ -82,6 +84,7 @@ final class BrokerNodeService implements AutoCloseable {
     private final Map<String, Registered> nodes = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
+    private volatile boolean draining;
     private volatile @Nullable ClientSupervisor supervisor;
 
     /** Takes over the stored leases. Call it before the sessions are started. */
@@ -194,6 +197,26 @@ final class BrokerNodeService implements AutoCloseable {
     }
 
     /**
+     * Stops applying the writes of all nodes, which then send them to the next leader.
+     *
+     * @return a future that completes when the nodes know the outcome of all their writes
+     */
+    CompletableFuture<Void> drain() {
+        if (!node.environment().metadata().featureLevel().includes(FeatureLevel.SAFE_DEFAULTS)) {
+            return completedFuture(null);
+        }
+        draining = true;
+        return CompletableFuture.allOf(
+                nodes.values().stream()
+                        .map(
+                                it ->
+                                        CompletableFuture.supplyAsync(
+                                                        it::drain, it.loop.eventLoop())
+                                                .thenCompose(Function.identity()))
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
      * Closes the streams and ends no lease, so the nodes keep their clients for the next leader.
      */
     @Override
@@ -259,6 +282,9 @@ final class BrokerNodeService implements AutoCloseable {
                     reply -> {
                         serve(next);
                         reply.complete(null);
+                        if (draining) {
+                            var _ = drain();
+                        }
                     });
             channel.config().setAutoRead(true);
         }
@@ -301,6 +327,11 @@ final class BrokerNodeService implements AutoCloseable {
                     new Refusal(
                             Reason.UNSUPPORTED, Features.installed().absence(Features.CONNECTORS)));
             node.services().all().forEach(it -> it.serve(lease.id(), next, mirrors::flush));
+        }
+
+        CompletableFuture<Void> drain() {
+            NodeStream open = stream;
+            return open == null || open.isDraining() ? completedFuture(null) : open.drain();
         }
 
         private void closeStream() {

@@ -492,10 +492,9 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
     public Consumer<ClientSupervisor> lendSessions(
             SessionRegistry sessions, DeliveryServices services, TenantQuotas quotas) {
         var lending = new SessionLending(sessions, services, core.environment().metrics().kernel());
-        return closings.add(
-                        new BrokerNodeService(core, cluster, services, lending, quotas, trials),
-                        BrokerNodeService::close)
-                ::start;
+        var brokerNodes = new BrokerNodeService(core, cluster, services, lending, quotas, trials);
+        stop.drains(closings.add(brokerNodes, BrokerNodeService::close));
+        return brokerNodes::start;
     }
 
     @Override

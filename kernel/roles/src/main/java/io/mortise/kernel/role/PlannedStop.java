@@ -7,11 +7,16 @@ import io.mortise.kernel.node.NodeCore;
 import io.mortise.kernel.node.NodeService;
 import io.mortise.kernel.plugin.PluginKind;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Limits the time for which a stopping active member serves no client and has not handed its
@@ -34,6 +39,8 @@ final class PlannedStop {
     /** True once the node resigns or leaves its group. Changed under this object's lock. */
     private volatile boolean leaving;
 
+    private volatile @Nullable BrokerNodeService brokerNodes;
+
     /**
      * Creates the limits of one opening.
      *
@@ -43,6 +50,11 @@ final class PlannedStop {
         this.node = node;
         this.cluster = cluster;
         this.resign = resign;
+    }
+
+    /** Sets the service whose writes {@link #stopServing} drains. */
+    void drains(BrokerNodeService service) {
+        brokerNodes = service;
     }
 
     /** Stops the connectors, which may wait for other systems, while clients are still served. */
@@ -63,7 +75,11 @@ final class PlannedStop {
                 Math.min(
                         MIN_STEP_NANOS + CONNECTION_NANOS * node.listeners().connections(),
                         MAX_STEP_NANOS);
+        BrokerNodeService service = brokerNodes;
+        Future<?> drained =
+                service == null ? CompletableFuture.completedFuture(null) : service.drain();
         Set<String> late = node.plugins().stopConcurrently(kinds, DRAIN_NANOS, stepNanos);
+        awaitBrokerNodes(drained);
         node.environment().scheduler().schedule(this::resignIfLate, stepNanos);
         if (!late.isEmpty()) {
             LOG.warn(
@@ -72,6 +88,16 @@ final class PlannedStop {
                             + " their wills published twice",
                     late);
             node.listeners().disconnectAll();
+        }
+    }
+
+    private static void awaitBrokerNodes(Future<?> drained) throws InterruptedException {
+        try {
+            drained.get(MIN_STEP_NANOS, TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException _) {
+            LOG.warn(
+                    "The handover does not wait for the last publishes of a broker node. As after a"
+                            + " crash, those of QoS 1 may be stored twice");
         }
     }
 

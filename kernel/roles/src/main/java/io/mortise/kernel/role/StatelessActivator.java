@@ -6,6 +6,7 @@ package io.mortise.kernel.role;
 import io.mortise.kernel.broker.ActiveProtocol;
 import io.mortise.kernel.listener.ConnectionRelay;
 import io.mortise.kernel.listener.PluginListeners;
+import io.mortise.kernel.mirror.Mirrors;
 import io.mortise.kernel.node.HostedContext;
 import io.mortise.kernel.node.PluginEnvironment;
 import io.mortise.kernel.plugin.PluginActivator;
@@ -13,6 +14,7 @@ import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
 import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.protocol.AppendStream;
 import io.mortise.spi.protocol.Audit;
@@ -43,6 +45,7 @@ import java.util.function.Consumer;
 final class StatelessActivator implements PluginActivator<ProtocolProvider> {
     private final PluginEnvironment environment;
     private final StatelessBroker broker;
+    private final Mirrors mirrors;
     private final ClientSupervision supervision;
     private final ConnectionRelay relay;
     private final @Nullable AppendService appends;
@@ -52,6 +55,7 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
     StatelessActivator(
             PluginEnvironment environment,
             StatelessBroker broker,
+            Mirrors mirrors,
             ClientSupervision supervision,
             ConnectionRelay relay,
             @Nullable AppendService appends,
@@ -59,6 +63,7 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
         this.appends = appends;
         this.environment = environment;
         this.broker = broker;
+        this.mirrors = mirrors;
         this.supervision = supervision;
         this.relay = relay;
         this.loops = loops;
@@ -185,6 +190,11 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
         @Override
         public void sync(Executor executor, Runnable task) {
             broker.link().uplink().sync(() -> executor.execute(task));
+        }
+
+        @Override
+        public boolean mayLag(Partition partition) {
+            return mirrors.mayLag(partition);
         }
 
         @Override

@@ -192,7 +192,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
         if (returned) {
             return;
         }
-        requests.interrupt();
+        requests.interrupt(activeTerm == term);
         // A queue repeats its message, and a later active node recognizes a repeated publish only
         // for a stored session.
         boolean forgetsIdentifiers = activeTerm != term && !journal.kept();

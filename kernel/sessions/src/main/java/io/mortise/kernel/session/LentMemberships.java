@@ -232,6 +232,9 @@ final class LentMemberships {
             if (credit <= 0 || awaitsStream || stream.isClosed()) {
                 return false;
             }
+            if (stream.isDraining()) { // The acknowledgement might arrive after the stop.
+                return false;
+            }
             if (record.publishedQos() == 2) {
                 exactlyOnce.put(tag, RetainedPlace.ofGroup(filter, partition, record.offset()));
             }

@@ -98,6 +98,11 @@ final class LocalPublisher implements SessionPublisher {
     }
 
     @Override
+    public void neverStoreTwice() {
+        // A local publish is never repeated.
+    }
+
+    @Override
     public boolean publishable() {
         return publisher.publishable();
     }

@@ -292,6 +292,11 @@ final class OnlineSession
     }
 
     @Override
+    public void neverStoreTwice() {
+        publisher.neverStoreTwice();
+    }
+
+    @Override
     public boolean publishable() {
         return publisher.publishable();
     }

@@ -27,7 +27,7 @@ final class OpenRun {
 
     private final List<Publish> publishes = new ArrayList<>(1);
     private final List<PublishCallback> callbacks = new ArrayList<>(1);
-    private final boolean repeatable;
+    private final Repetition repetition;
     private Object destination;
     private int bytes;
 
@@ -36,14 +36,10 @@ final class OpenRun {
      *
      * @param destination the message's partition, or its tenant if that does not exist yet
      */
-    OpenRun(Publish first, Object destination, PublishCallback callback) {
-        this.repeatable = isRepeatable(first);
+    OpenRun(Publish first, Object destination, Repetition repetition, PublishCallback callback) {
+        this.repetition = repetition;
         this.destination = destination;
         append(first, callback);
-    }
-
-    private static boolean isRepeatable(Publish publish) {
-        return publish.message().qos() > 0;
     }
 
     private static Object topicOf(Object destination) {
@@ -51,8 +47,12 @@ final class OpenRun {
     }
 
     /** Adds a message, unless it must begin another run. */
-    boolean add(Publish next, Object nextDestination, PublishCallback callback) {
-        if (isRepeatable(next) != repeatable
+    boolean add(
+            Publish next,
+            Object nextDestination,
+            Repetition nextRepetition,
+            PublishCallback callback) {
+        if (nextRepetition != repetition
                 || !topicOf(nextDestination).equals(topicOf(destination))) {
             return false;
         }
@@ -78,9 +78,8 @@ final class OpenRun {
         return destination;
     }
 
-    /** Returns false for messages of QoS 0, which are not sent again on the next stream. */
-    boolean isRepeatable() {
-        return repeatable;
+    Repetition repetition() {
+        return repetition;
     }
 
     Change request() {

@@ -33,8 +33,8 @@ import java.util.List;
 /**
  * Sends a session's publishes from its broker node to the active node, which checks and appends
  * them. Those for packed topics take a {@link MessageLane}. A change between the two ways waits for
- * all answers. After a failover, those of QoS 1 may be stored twice, and those of QoS 0 are not
- * repeated.
+ * all answers. If the active node fails, those of QoS 1 may be stored twice; see {@link
+ * #repetition}.
  */
 final class RemotePublisher implements SessionPublisher {
     private final TenantId tenant;
@@ -65,6 +65,7 @@ final class RemotePublisher implements SessionPublisher {
     private @Nullable Runnable onAnswered;
 
     private boolean full;
+    private boolean atMostOnce;
 
     RemotePublisher(
             LoopContext context,
@@ -81,6 +82,18 @@ final class RemotePublisher implements SessionPublisher {
 
     boolean hasUnreleased() {
         return !unreleased.isEmpty();
+    }
+
+    @Override
+    public void neverStoreTwice() {
+        atMostOnce = true;
+    }
+
+    private Repetition repetition(int identifier, Message message) {
+        if (message.qos() == 0) {
+            return Repetition.NEVER;
+        }
+        return atMostOnce && identifier == 0 ? Repetition.IF_RECOGNIZED : Repetition.ALWAYS;
     }
 
     private void progressed() {
@@ -210,7 +223,7 @@ final class RemotePublisher implements SessionPublisher {
                 refusal -> {
                     Message message = plain.message();
                     if (MessageLane.UNSENT.equals(refusal)
-                            || (NodeStream.BROKEN.equals(refusal) && message.qos() > 0)) {
+                            || (NodeStream.BROKEN.equals(refusal) && isStoredAgain(0, message))) {
                         message.payload().retain(); // The lane may still be reading it.
                         transmit(false, 0, message, plain.partition(), callback);
                     } else if (callback != null) {
@@ -227,8 +240,8 @@ final class RemotePublisher implements SessionPublisher {
         return repeatableRetained > 0 && message.retained() && !isStoredAgain(identifier, message);
     }
 
-    private static boolean isStoredAgain(int identifier, Message message) {
-        return identifier == 0 && message.qos() > 0;
+    private boolean isStoredAgain(int identifier, Message message) {
+        return identifier == 0 && repetition(identifier, message) == Repetition.ALWAYS;
     }
 
     private void transmit(
@@ -244,6 +257,7 @@ final class RemotePublisher implements SessionPublisher {
                 new Publish(
                         requests.session(), flow.origin() != null, authorized, identifier, message),
                 partition == null ? tenant : partition,
+                repetition(identifier, message),
                 refusal -> {
                     transmitted--;
                     repeatableRetained -= retained;

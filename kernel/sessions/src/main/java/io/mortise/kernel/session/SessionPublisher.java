@@ -26,6 +26,8 @@ interface SessionPublisher {
 
     void release(int identifier, ReleaseCallback callback);
 
+    void neverStoreTwice();
+
     boolean publishable();
 
     PublishSequence sequence();

@@ -44,22 +44,28 @@ final class SessionRequests {
         private final Encoded request;
         private final int sizeBytes;
         private final Object destination;
-        private final boolean repeatable;
+        private final Repetition repetition;
         private final NodeStream.Callback callback;
         private boolean answered;
+
+        /** The stream on which the request awaits its response, or null. */
+        private @Nullable NodeStream sentOn;
+
+        /** True once a stream has closed without telling whether the request took effect. */
+        private boolean inDoubt;
 
         Call(
                 long number,
                 Request request,
                 int messages,
                 Object destination,
-                boolean repeatable,
+                Repetition repetition,
                 NodeStream.Callback callback) {
             this.number = number;
             this.request = Encoded.request(request);
             this.sizeBytes = messages * OVERHEAD_BYTES + this.request.bytes().readableBytes();
             this.destination = destination;
-            this.repeatable = repeatable;
+            this.repetition = repetition;
             this.callback = callback;
         }
 
@@ -147,19 +153,20 @@ final class SessionRequests {
 
     void call(SessionFrame request, NodeStream.Callback callback) {
         endRun();
-        call(request, shard, true, callback);
+        call(request, shard, Repetition.ALWAYS, callback);
     }
 
     /** Queues a publish, and takes over its payload. See {@link OpenRun} for the parameters. */
-    void publish(Publish publish, Object destination, PublishCallback callback) {
-        if (run != null && run.add(publish, destination, callback)) {
+    void publish(
+            Publish publish, Object destination, Repetition repetition, PublishCallback callback) {
+        if (run != null && run.add(publish, destination, repetition, callback)) {
             if (run.isFull()) {
                 endRun();
             }
             return;
         }
         endRun();
-        run = new OpenRun(publish, destination, callback);
+        run = new OpenRun(publish, destination, repetition, callback);
         if (run.isFull() || failure != null || !node.isUpgraded() || !loop.test(this::endRun)) {
             endRun();
         }
@@ -169,7 +176,7 @@ final class SessionRequests {
         OpenRun ended = run;
         if (ended != null) {
             run = null;
-            call(ended.request(), ended.destination(), ended.isRepeatable(), ended::answered);
+            call(ended.request(), ended.destination(), ended.repetition(), ended::answered);
             ended.releaseMessages();
         }
     }
@@ -178,12 +185,11 @@ final class SessionRequests {
      * Encodes and queues a request. The callback is called once, in a later task.
      *
      * @param destination what the request waits for on the active node; see {@link SharedWindow}
-     * @param repeatable false to fail the request if its stream closes after it was sent
      */
     private void call(
             SessionFrame request,
             Object destination,
-            boolean repeatable,
+            Repetition repetition,
             NodeStream.Callback callback) {
         Refusal failed = failure;
         if (failed != null) {
@@ -198,7 +204,7 @@ final class SessionRequests {
                         withNumber(number, request),
                         messages,
                         destination,
-                        repeatable,
+                        repetition,
                         callback);
         count(call.sizeBytes());
         unsent.add(call);
@@ -263,6 +269,7 @@ final class SessionRequests {
             return;
         }
         Call call = unsent.remove();
+        call.sentOn = on;
         sent.add(call);
         on.call(
                 call.request,
@@ -309,22 +316,29 @@ final class SessionRequests {
     }
 
     /**
-     * Prepares to repeat the unanswered requests. All responses of the last stream must have
-     * arrived.
+     * Prepares to repeat the unanswered requests, and fails those that must not take effect twice.
+     * All responses of the last stream must have arrived.
+     *
+     * @param sameActiveNode true if the next stream leads to the last one's active node
      */
-    void interrupt() {
+    void interrupt(boolean sameActiveNode) {
         stream = null;
         interruptions++;
+        List<Call> all = Stream.concat(sent.stream(), unsent.stream()).toList();
+        sent.clear();
+        unsent.clear();
         List<Call> dropped = new ArrayList<>(0);
-        for (Call call = sent.pollLast(); call != null; call = sent.pollLast()) {
-            if (call.repeatable && !call.answered) {
-                unsent.addFirst(call);
-            } else {
+        for (Call call : all) {
+            call.inDoubt |= call.sentOn != null && !call.sentOn.isDrained();
+            call.sentOn = null;
+            if (call.answered || (call.inDoubt && !call.repetition.allows(sameActiveNode))) {
                 count(-call.sizeBytes());
                 dropped.add(call);
+            } else {
+                unsent.add(call);
             }
         }
-        dropped.reversed().forEach(it -> answered(it, Unpooled.EMPTY_BUFFER, NodeStream.BROKEN));
+        dropped.forEach(it -> answered(it, Unpooled.EMPTY_BUFFER, NodeStream.BROKEN));
     }
 
     void resume(NodeStream next) {

@@ -37,9 +37,9 @@ final class ClientAppends implements AppendStream {
             return List.of(store, journal);
         }
 
-        void close() {
-            members.close();
-            packing().forEach(Lane::close);
+        void close(boolean drained) {
+            members.close(drained);
+            packing().forEach(it -> it.close(drained));
         }
     }
 

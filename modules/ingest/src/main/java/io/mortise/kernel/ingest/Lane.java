@@ -256,7 +256,7 @@ final class Lane implements MessageLane {
 
     private synchronized void answered(LaneFrame frame, ByteBuf body, @Nullable Refusal refusal) {
         if (closed || NodeStream.BROKEN.equals(refusal)) {
-            close();
+            close(false);
             return;
         }
         sent.remove(frame);
@@ -309,13 +309,13 @@ final class Lane implements MessageLane {
         awaitingRoom.clear();
     }
 
-    /** Fails the unanswered and all later appends. */
-    synchronized void close() {
+    /** Fails the unanswered and all later appends. See {@link NodeStream#isDrained}. */
+    synchronized void close(boolean drained) {
         if (!closed) {
             closed = true;
-            sent.forEach(LaneFrame::fail);
-            unsent.values().forEach(LaneFrame::fail);
-            open.fail();
+            sent.forEach(it -> it.fail(drained));
+            unsent.values().forEach(it -> it.fail(drained));
+            open.fail(drained);
             sent.clear();
             unsent.clear();
             open = new LaneFrame(0);

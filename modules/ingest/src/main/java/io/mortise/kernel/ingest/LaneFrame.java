@@ -136,9 +136,10 @@ final class LaneFrame {
         counters.members().add(Math.max(0, bytes - packedBytes - fallbackBytes));
     }
 
-    void fail() {
+    /** Fails the frame because its stream has closed. See {@link NodeStream#isDrained}. */
+    void fail(boolean drained) {
         finishRound();
-        submissions.forEach(
-                it -> it.fail(state == State.SENT ? NodeStream.BROKEN : MessageLane.UNSENT));
+        boolean inDoubt = state == State.SENT && !drained;
+        submissions.forEach(it -> it.fail(inDoubt ? NodeStream.BROKEN : MessageLane.UNSENT));
     }
 }

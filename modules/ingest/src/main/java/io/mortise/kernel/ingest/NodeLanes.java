@@ -92,7 +92,7 @@ final class NodeLanes {
         stream.onClose(
                 () -> {
                     lanes = null;
-                    opened.close();
+                    opened.close(stream.isDrained());
                 });
         node.sessions().use(stream, List.copyOf(opened.packing()));
         node.mirrors().use(store);

@@ -386,6 +386,7 @@ final class NatsConnection extends OpenConnection
             state = State.OPEN;
             busy = false;
             confirm.run();
+            opened.neverStoreTwice();
             opened.start();
             loop.wheel().schedule(this, ticksIn(server.settings().pingIntervalSeconds()));
             resumeCommands();

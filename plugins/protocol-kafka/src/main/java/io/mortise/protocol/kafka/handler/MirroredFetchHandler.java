@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles Fetch on a broker node. It catches up before it would refuse a partition, because a
- * consumer resets its position after OFFSET_OUT_OF_RANGE.
+ * consumer resets its position after OFFSET_OUT_OF_RANGE, and before it would report an outdated
+ * end.
  */
 record MirroredFetchHandler(
         StatelessProtocolContext context, Services services, FetchHandler fetches)
@@ -55,9 +56,10 @@ record MirroredFetchHandler(
                                                 it));
     }
 
-    private static boolean isKnown(@Nullable Partition log, FetchPartition asked) {
+    private boolean isKnown(@Nullable Partition log, FetchPartition asked) {
         return log != null
                 && asked.fetchOffset() <= log.logEndOffset()
+                && (asked.fetchOffset() < log.lastStableOffset() || !context.mayLag(log))
                 && Math.max(asked.currentLeaderEpoch(), asked.lastFetchedEpoch())
                         <= log.leaderEpoch();
     }

@@ -177,6 +177,9 @@ final class FakeSession implements Session {
     public void useStrategies(ShareStrategies strategies) {}
 
     @Override
+    public void neverStoreTwice() {}
+
+    @Override
     public void withdraw(List<Unsubscription> requests, UnsubscribeCallback callback) {
         unsubscribe(requests.stream().map(Unsubscription::filter).toList(), callback);
     }

@@ -72,8 +72,9 @@ public interface Transaction {
 
     /**
      * Adds a message as {@link Publisher#publish} would store it: with the publisher's rights, and
-     * in the topic and partition of its address. A refusal is thrown, or fails the commit. Delayed
-     * messages are refused with {@code UNSUPPORTED}.
+     * in the topic and partition of its address. A refusal is thrown, or fails the commit. A
+     * delayed message is held until it is due and committed, and is then appended by itself.
+     * Addresses below {@code $delayed} are refused with {@code UNSUPPORTED}.
      *
      * <p>Messages keep their order within a partition. Each counts towards {@link #MAX_BYTES} with
      * its address, payload and headers, plus 31 bytes and 2 for each header.

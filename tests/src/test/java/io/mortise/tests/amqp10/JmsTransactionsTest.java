@@ -5,6 +5,15 @@ package io.mortise.tests.amqp10;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.process.KafkaRead;
+
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
@@ -12,14 +21,22 @@ import jakarta.jms.Queue;
 import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
 
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Transacted sessions of Qpid JMS. */
 class JmsTransactionsTest extends Amqp10Fixture {
+    @Override
+    EmbeddedBroker.Builder configure(EmbeddedBroker.Builder builder) {
+        return builder.plugins(
+                "protocol-amqp", "protocol-mqtt", "protocol-kafka", "storage-segment");
+    }
+
     private JMSContext transacted() {
         return jms(JMSContext.SESSION_TRANSACTED);
     }
@@ -45,6 +62,41 @@ class JmsTransactionsTest extends Amqp10Fixture {
         restart();
         assertThat(drain(jms(), from)).isEmpty();
         assertThat(drain(jms(), to)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aDelayedMessageToATopicReachesEveryProtocolWhenItIsDue() throws Exception {
+        Mqtt5BlockingClient mqtt =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.port("mqtt"))
+                        .buildBlocking();
+        mqtt.connect();
+        closeLater(mqtt::disconnect);
+        var publishes = closeLater(mqtt.publishes(MqttGlobalPublishFilter.ALL));
+        mqtt.subscribeWith().topicFilter("alarms/#").send();
+        JMSContext context = transacted();
+        Topic topic = context.createTopic("alarms.wake");
+        JMSConsumer subscriber = jms().createConsumer(topic);
+
+        context.createProducer().setDeliveryDelay(1_000).send(topic, "dropped");
+        context.rollback();
+        context.createProducer().setDeliveryDelay(3_600_000).send(topic, "late");
+        context.createProducer().setDeliveryDelay(2_000).send(topic, "due");
+        context.commit();
+
+        assertThat(
+                        publishes
+                                .receive(WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                                .orElseThrow()
+                                .getPayloadAsBytes())
+                .asString(UTF_8)
+                .isEqualTo("due");
+        assertThat(subscriber.receiveBody(String.class, WAIT_MILLIS)).isEqualTo("due");
+        assertThat(drain(subscriber)).isEmpty();
+        assertThat(KafkaRead.all("127.0.0.1:" + broker.port("kafka"), "alarms"))
+                .map(ConsumerRecord::value)
+                .containsExactly("due");
     }
 
     @Test

@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.loop.BrokerMessages;
 import io.mortise.kernel.delivery.loop.LoopContexts;
+import io.mortise.kernel.delivery.publish.DelayedPublishes;
 import io.mortise.kernel.delivery.publish.RetainedSink;
+import io.mortise.kernel.held.BrokerHeldMessages;
+import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.postings.Postings;
@@ -62,11 +65,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -91,6 +96,8 @@ final class PluginTransactionTest {
     private PluginTransactions transactions;
     private Publisher publisher;
     private @Nullable Refusal storageFull;
+    private BrokerHeldMessages held;
+    private boolean upgraded = true;
 
     PluginTransactionTest() {
         storage.addTopic("in", 1);
@@ -110,7 +117,7 @@ final class PluginTransactionTest {
     private CompletionStage<Void> open() {
         var metrics = new TestMetrics();
         var postings = new Postings(storage.topics(), scheduler, new VolatileFileLayer(), metrics);
-        var services =
+        var logged =
                 new DeliveryServices(
                         storage.topics(),
                         new Rules(),
@@ -120,6 +127,15 @@ final class PluginTransactionTest {
                         postings,
                         MemoryBudget.UNLIMITED,
                         _ -> storageFull);
+        held =
+                new BrokerHeldMessages(
+                        logged,
+                        () -> CompletableFuture.completedFuture(++lastProducerId),
+                        new HeldLimits(1_000, 1_000, 1 << 20),
+                        metrics);
+        held.resume();
+        held.startRounds(new NoRetained());
+        DeliveryServices services = logged.with(held);
         publisher =
                 new BrokerMessages(
                                 new LoopContexts(
@@ -140,7 +156,8 @@ final class PluginTransactionTest {
                                 () ->
                                         CompletableFuture.completedFuture(
                                                 new ProducerIdBlock(++lastProducerId, 1)),
-                                5_000 * MILLI));
+                                5_000 * MILLI),
+                        () -> upgraded);
         return transactions.start(positions.start(), queues);
     }
 
@@ -449,16 +466,68 @@ final class PluginTransactionTest {
         assertThat(message.payload().refCnt()).isZero();
     }
 
+    private Header dueIn(long millis) {
+        return new Header(HeaderNames.DUE, Unpooled.copyLong(clock.wallMillis() + millis).array());
+    }
+
+    private long committedRecords(String topic) {
+        return Objects.requireNonNull(topic(topic).partition(0)).highWatermark();
+    }
+
+    @Test
+    void delayedRecordsAreAppendedIfAndOnlyIfTheirTransactionCommits() {
+        Set<Boolean> outcomes = new HashSet<>();
+        boolean answered = false;
+        for (int steps = 0; !answered; steps++) {
+            long before = committedRecords("a");
+            Transaction transaction = transactions.begin();
+            transaction.publish(publisher, message("in/k", steps, 8));
+            transaction.publish(publisher, message("a/k", steps, 8, dueIn(60_000)));
+            transaction.publish(publisher, message("b/k", steps, 8, dueIn(60_000)));
+            var committed = transaction.commit().toCompletableFuture();
+            scheduler.advanceNanos(steps * 100_000L);
+            answered = committed.isDone();
+
+            await(crash());
+            run(1_000);
+            var worker = new Worker(false);
+            boolean took = !drain(worker).isEmpty();
+            acknowledgeAll(worker);
+            assertThat(committedRecords("a")).as("before the due time").isEqualTo(before);
+            clock.jumpWallMillis(61_000);
+            run(2_000);
+
+            assertThat(took || !answered).isTrue();
+            assertThat(List.of(committedRecords("a"), committedRecords("b")))
+                    .containsOnly(before + (took ? 1 : 0));
+            assertThat(await(held.undecided(DelayedPublishes.TRANSACTION_OWNER))).isEmpty();
+            outcomes.add(took);
+        }
+        assertThat(outcomes).hasSize(2);
+    }
+
+    @Test
+    void delayedRecordsNeedTheFeatureLevel() {
+        upgraded = false;
+        Transaction transaction = transactions.begin();
+        transaction.publish(publisher, message("a/k", 0, 8, dueIn(60_000)));
+
+        assertThatThrownBy(() -> await(transaction.commit()))
+                .hasMessageContaining("feature level 23");
+    }
+
     @Test
     void publishingChecksRulesQuotasAndDelays() {
-        var due =
-                new Header(HeaderNames.DUE, Unpooled.copyLong(clock.wallMillis() + 5_000).array());
+        Header due = dueIn(5_000);
         Transaction transaction = transactions.begin();
         assertRefused(transaction, message("in/secret", 0, 8), Reason.NOT_AUTHORIZED);
         assertRefused(transaction, message("__mortise_queues", 0, 8), Reason.NOT_AUTHORIZED);
         assertRefused(transaction, message("$SYS/k", 0, 8), Reason.INVALID_REQUEST);
         assertRefused(transaction, message("$delayed/5/in", 0, 8), Reason.UNSUPPORTED);
-        assertRefused(transaction, message("in/k", 0, 8, due), Reason.UNSUPPORTED);
+        assertRefused(
+                transaction,
+                message("in/k", 0, 8, dueIn(400 * 86_400_000L)),
+                Reason.INVALID_REQUEST);
         storageFull = new Refusal(Reason.QUOTA_EXCEEDED, "full");
         assertRefused(transaction, message("in/k", 0, 8), Reason.QUOTA_EXCEEDED);
         publisher.skipStorageCheck();

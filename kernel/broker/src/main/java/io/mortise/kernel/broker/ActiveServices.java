@@ -32,6 +32,7 @@ import io.mortise.kernel.delivery.lookup.StampRecovery;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLimits;
 import io.mortise.kernel.metrics.BrokerMetrics;
@@ -229,7 +230,12 @@ final class ActiveServices {
         CompletionStage<Void> positionsRead = state.activate();
         CompletionStage<Void> recovered =
                 StampRecovery.run(services, topics.all()).thenCompose(_ -> positionsRead);
-        var ofPlugins = new PluginTransactions(services, positions, transactions);
+        var ofPlugins =
+                new PluginTransactions(
+                        services,
+                        positions,
+                        transactions,
+                        () -> metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS));
         Consumer<ClientSupervisor> serveBrokerNodes = role.lendSessions(sessions, services, quotas);
         var backlogs =
                 new BacklogRetention(

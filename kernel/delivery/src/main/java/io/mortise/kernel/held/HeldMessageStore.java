@@ -128,7 +128,8 @@ final class HeldMessageStore {
     boolean isOrdered(Entry entry) {
         return entry.brokerBuilt()
                 && (index.isOwner(DelayedPublishes.OWNER, entry)
-                        || index.isOwner(DelayedPublishes.EXACTLY_ONCE_OWNER, entry));
+                        || index.isOwner(DelayedPublishes.EXACTLY_ONCE_OWNER, entry)
+                        || index.isOwner(DelayedPublishes.TRANSACTION_OWNER, entry));
     }
 
     AppendOrder order() {

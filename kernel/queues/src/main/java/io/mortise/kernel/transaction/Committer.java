@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,22 +53,35 @@ final class Committer {
     private long epoch;
     private long count;
 
+    /** The delayed records of the last transaction, until {@link #finish} has settled them. */
+    private DelayedRecords delayed;
+
     Committer(
             DeliveryServices services, Positions positions, Transactions transactions, int index) {
         this.services = services;
         this.positions = positions;
         this.transactions = transactions;
         this.name = "$transactions/" + index;
+        this.delayed = new DelayedRecords(services, List.of());
     }
 
-    /** Returns the acknowledgements that remain in the commit record from before the restart. */
-    List<QueuedMessage> left() {
-        return Decision.acknowledged(positions.read(TenantId.DEFAULT, name));
+    /** Reads the commit record from before the restart, and returns its acknowledgements. */
+    List<QueuedMessage> recover() {
+        Map<String, String> texts = positions.read(TenantId.DEFAULT, name);
+        delayed = new DelayedRecords(services, Decision.heldIds(texts));
+        return Decision.acknowledged(texts);
+    }
+
+    /** Returns the ids of the delayed records that {@link #finish} has yet to settle. */
+    Collection<Long> heldIds() {
+        return delayed.ids();
     }
 
     /** Commits a transaction. The stage fails only if the transaction certainly did not commit. */
     CompletionStage<Void> commit(TransactionBatches batches, List<QueuedMessage> acknowledged) {
-        return begun().thenCompose(TransactionalProducer::begin)
+        return delayed.hold(batches.delayed())
+                .thenCompose(_ -> begun())
+                .thenCompose(TransactionalProducer::begin)
                 .thenCompose(
                         transaction ->
                                 write(transaction, batches)
@@ -182,7 +196,7 @@ final class Committer {
             Transaction transaction, List<QueuedMessage> acknowledged) {
         String number = epoch + "." + ++count;
         return transaction
-                .commit(Decision.texts(number, acknowledged))
+                .commit(Decision.texts(number, acknowledged, delayed.ids()))
                 .exceptionallyCompose(
                         failed ->
                                 untilDone(
@@ -196,10 +210,30 @@ final class Committer {
                                                                 : failedFuture(failed)));
     }
 
-    /** Removes acknowledgements from the commit record after the queues have stored them. */
-    CompletionStage<Void> forget(List<QueuedMessage> acknowledged) {
+    /**
+     * Releases or drops the delayed records, and cleans the commit record up. The next transaction
+     * may begin when the stage has completed.
+     *
+     * @param stored the acknowledgements that the queues have stored
+     */
+    CompletionStage<Void> finish(boolean committed, List<QueuedMessage> stored) {
+        DelayedRecords ended = delayed;
         Map<String, @Nullable String> none = new HashMap<>();
-        acknowledged.forEach(message -> none.put(Decision.key(message), null));
+        stored.forEach(message -> none.put(Decision.key(message), null));
+        if (ended.ids().isEmpty()) {
+            return delete(none);
+        }
+        delayed = new DelayedRecords(services, List.of());
+        if (committed) {
+            none.put(Decision.HELD, null);
+        }
+        return untilDone(committed ? ended::release : ended::cancel).thenCompose(_ -> delete(none));
+    }
+
+    private CompletionStage<Void> delete(Map<String, @Nullable String> none) {
+        if (none.isEmpty()) {
+            return completedFuture(null);
+        }
         return untilDone(
                 () ->
                         begun().thenCompose(

@@ -82,7 +82,8 @@ final class GatheredTransaction implements Transaction {
                         key == null ? null : Unpooled.copiedBuffer(key),
                         value == null ? null : Unpooled.wrappedBuffer(ByteBufUtil.getBytes(value)),
                         encoded,
-                        headers.size());
+                        headers.size(),
+                        0);
         add(CompletableFuture.completedFuture(record), size);
     }
 

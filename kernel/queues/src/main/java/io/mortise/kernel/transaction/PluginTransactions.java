@@ -4,6 +4,7 @@ package io.mortise.kernel.transaction;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.SerialExecutor;
+import io.mortise.kernel.delivery.publish.DelayedPublishes;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.queue.QueueRegistry;
@@ -11,6 +12,7 @@ import io.mortise.kernel.queue.core.ReservedMessages;
 import io.mortise.kernel.queue.offset.QueuedMessage;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.transaction.Transaction;
 
 import org.slf4j.Logger;
@@ -19,11 +21,14 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -42,6 +47,7 @@ public final class PluginTransactions {
     private final DeliveryServices services;
     private final List<Committer> committers = new ArrayList<>();
     private final Executor lane;
+    private final BooleanSupplier holdsRecords;
 
     /**
      * The idle committers, most recently used first. This field and {@code waiting} are confined to
@@ -51,9 +57,17 @@ public final class PluginTransactions {
 
     private final ArrayDeque<Consumer<Committer>> waiting = new ArrayDeque<>();
 
-    /** Creates the service. Commits wait until {@link #start} has completed. */
+    /**
+     * Creates the service. Commits wait until {@link #start} has completed.
+     *
+     * @param holdsRecords true if the feature level allows a commit record to list held records
+     */
     public PluginTransactions(
-            DeliveryServices services, Positions positions, Transactions transactions) {
+            DeliveryServices services,
+            Positions positions,
+            Transactions transactions,
+            BooleanSupplier holdsRecords) {
+        this.holdsRecords = holdsRecords;
         this.services = services;
         this.lane = new SerialExecutor(services.scheduler()::execute);
         for (int i = 0; i < COMMITTERS; i++) {
@@ -85,14 +99,40 @@ public final class PluginTransactions {
         return queues.start(acknowledged)
                 .thenRun(
                         () -> {
+                            if (left.size() == COMMITTERS) {
+                                cancelUncommitted();
+                            }
                             for (Committer each : committers.reversed()) {
-                                forget(each, left.getOrDefault(each, List.of()));
+                                finish(each, true, left.getOrDefault(each, List.of()));
+                            }
+                        });
+    }
+
+    /** Drops the records that an earlier run has held and not committed. Precedes all commits. */
+    private void cancelUncommitted() {
+        HeldMessages held = services.held();
+        if (held == null) {
+            return;
+        }
+        Set<Long> committed = new HashSet<>();
+        committers.forEach(each -> committed.addAll(each.heldIds()));
+        held.undecided(DelayedPublishes.TRANSACTION_OWNER)
+                .thenApply(ids -> ids.stream().filter(id -> !committed.contains(id)).toList())
+                .thenCompose(ids -> new DelayedRecords(services, ids).cancel())
+                .whenComplete(
+                        (_, failed) -> {
+                            if (failed != null) {
+                                LOG.warn(
+                                        "Cannot drop the delayed messages of aborted transactions;"
+                                                + " they stay invisible until the next start drops"
+                                                + " them: {}",
+                                        failed.getMessage());
                             }
                         });
     }
 
     private List<QueuedMessage> read(Map<Committer, List<QueuedMessage>> into) {
-        committers.forEach(each -> into.put(each, each.left()));
+        committers.forEach(each -> into.put(each, each.recover()));
         return into.values().stream().flatMap(List::stream).toList();
     }
 
@@ -106,13 +146,24 @@ public final class PluginTransactions {
      */
     CompletionStage<Void> commit(
             CompletionStage<TransactionBatches> routed, List<ReservedMessages> reserved) {
-        return routed.whenComplete(
+        return routed.thenApply(this::requireSupported)
+                .whenComplete(
                         (_, failed) -> {
                             if (failed != null) {
                                 end(reserved, false);
                             }
                         })
                 .thenCompose(batches -> commit(batches, reserved));
+    }
+
+    private TransactionBatches requireSupported(TransactionBatches batches) {
+        if (!batches.delayed().isEmpty() && !holdsRecords.getAsBoolean()) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "a transaction can send a delayed message to a topic only from feature level 23"
+                            + " on; finish the upgrade");
+        }
+        return batches;
     }
 
     private CompletionStage<Void> commit(
@@ -128,6 +179,7 @@ public final class PluginTransactions {
             return outcome;
         }
         if (batches.partitions().isEmpty()
+                && batches.delayed().isEmpty()
                 && reserved.stream().allMatch(it -> it.durableMessages().isEmpty())) {
             return end(reserved, true).thenAccept(_ -> {}); // There is nothing to store.
         }
@@ -155,8 +207,9 @@ public final class PluginTransactions {
                             end(reserved, failed == null)
                                     .thenAccept(
                                             noted ->
-                                                    forget(
+                                                    finish(
                                                             committer,
+                                                            failed == null,
                                                             noted && failed == null
                                                                     ? messages
                                                                     : List.of()));
@@ -178,12 +231,8 @@ public final class PluginTransactions {
                         (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
     }
 
-    private void forget(Committer committer, List<QueuedMessage> noted) {
-        if (noted.isEmpty()) {
-            free(committer);
-        } else {
-            committer.forget(noted).thenRun(() -> free(committer));
-        }
+    private void finish(Committer committer, boolean committed, List<QueuedMessage> stored) {
+        committer.finish(committed, stored).thenRun(() -> free(committer));
     }
 
     private void free(Committer committer) {

@@ -26,6 +26,8 @@ final class TransactionBatches {
 
     private final Map<PartitionKey, List<Batch>> batches = new LinkedHashMap<>();
 
+    private final Map<PartitionKey, List<RoutedRecord>> delayed = new LinkedHashMap<>();
+
     private static int maxBytes(RoutedRecord record) {
         return BatchBuilder.maxRecordBytes(
                 length(record.key()), length(record.value()), length(record.headers()));
@@ -36,6 +38,10 @@ final class TransactionBatches {
     }
 
     void add(RoutedRecord record, long timestampMillis) {
+        if (record.dueMillis() > 0) {
+            delayed.computeIfAbsent(record.partition(), _ -> new ArrayList<>()).add(record);
+            return;
+        }
         List<Batch> list = batches.computeIfAbsent(record.partition(), _ -> new ArrayList<>(1));
         int size = maxBytes(record);
         if (list.isEmpty() || list.getLast().builder.sizeBytes() + size > MAX_BATCH_BYTES) {
@@ -52,6 +58,11 @@ final class TransactionBatches {
                         record.value(),
                         record.headers(),
                         record.headerCount());
+    }
+
+    /** Returns the records that are in no batch, because they are held until they are due. */
+    Map<PartitionKey, List<RoutedRecord>> delayed() {
+        return delayed;
     }
 
     Set<PartitionKey> partitions() {

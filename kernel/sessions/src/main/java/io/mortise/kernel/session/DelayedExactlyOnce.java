@@ -8,14 +8,11 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.publish.DelayedPublishes;
 import io.mortise.kernel.session.StoredSession.Place;
 import io.mortise.kernel.state.StateLog;
-import io.mortise.spi.broker.HeldMessage;
 import io.mortise.spi.broker.HeldMessages;
-import io.mortise.spi.record.HeaderNames;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -51,24 +48,8 @@ final class DelayedExactlyOnce {
 
     /** Releases a message at its stored due time, unless it was released before. */
     static CompletionStage<Boolean> releaseAgain(DeliveryServices services, long id) {
-        return Objects.requireNonNull(services.held())
-                .read(OWNER, id)
-                .thenCompose(
-                        held ->
-                                release(
-                                        services,
-                                        id,
-                                        held == null ? 0 : dueMillis(held.message())));
-    }
-
-    private static long dueMillis(HeldMessage message) {
-        for (HeldMessage.Property header : message.headers()) {
-            byte[] value = header.value();
-            if (header.name().equals(HeaderNames.DUE) && value != null) {
-                return ByteBuffer.wrap(value).getLong();
-            }
-        }
-        return 0;
+        return DelayedPublishes.releaseAtDueTime(
+                Objects.requireNonNull(services.held()), OWNER, id);
     }
 
     /**

@@ -48,6 +48,9 @@ public final class DelayedPublishes {
      */
     public static final String EXACTLY_ONCE_OWNER = "sessions";
 
+    /** The owner of the messages of plugins' transactions, which are undecided until the commit. */
+    public static final String TRANSACTION_OWNER = "transactions";
+
     private static final long RETRY_NANOS = 10_000_000;
 
     private final HeldMessages held;
@@ -86,15 +89,10 @@ public final class DelayedPublishes {
         publish.message().payload().release();
         long due = headers.dueMillis() > 0 ? headers.dueMillis() : nowMillis + writer.delayMillis();
         publish.who().stalled();
+        List<Property> decoded = decode(headers.bytes(), headers.count());
         SequencedListener session = publish.sequenced();
         if (publish.exactlyOnce() != null && session != null) {
-            var undecided =
-                    new HeldMessage(
-                            key,
-                            value,
-                            withDueTime(decode(headers), due),
-                            true,
-                            HeldMessage.UNDECIDED);
+            HeldMessage undecided = undecided(key, value, decoded, due);
             new Write(
                             publish,
                             value.length,
@@ -111,7 +109,7 @@ public final class DelayedPublishes {
                     .attempt();
             return;
         }
-        var message = new HeldMessage(key, value, decode(headers), true, due);
+        var message = new HeldMessage(key, value, decoded, true, due);
         new Write(
                         publish,
                         value.length,
@@ -199,7 +197,11 @@ public final class DelayedPublishes {
     }
 
     /** Adds the due time for recovery, and removes the header that only a topic's log needs. */
-    private static List<Property> withDueTime(List<Property> headers, long dueMillis) {
+    static HeldMessage undecided(
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            List<Property> headers,
+            long dueMillis) {
         headers.removeIf(
                 it ->
                         it.name().equals(HeaderNames.EXACTLY_ONCE)
@@ -208,7 +210,27 @@ public final class DelayedPublishes {
                 new Property(
                         HeaderNames.DUE,
                         ByteBuffer.allocate(Long.BYTES).putLong(dueMillis).array()));
-        return headers;
+        return new HeldMessage(key, value, headers, true, HeldMessage.UNDECIDED);
+    }
+
+    /** Releases an undecided publish at its stored due time, unless it was released before. */
+    public static CompletionStage<Boolean> releaseAtDueTime(
+            HeldMessages held, String owner, long id) {
+        return held.read(owner, id)
+                .thenCompose(
+                        found ->
+                                held.release(
+                                        owner, id, found == null ? 0 : dueMillis(found.message())));
+    }
+
+    private static long dueMillis(HeldMessage message) {
+        for (Property header : message.headers()) {
+            byte[] value = header.value();
+            if (header.name().equals(HeaderNames.DUE) && value != null) {
+                return ByteBuffer.wrap(value).getLong();
+            }
+        }
+        return 0;
     }
 
     private static void completed(Publish publish, @Nullable Throwable failed) {
@@ -219,10 +241,9 @@ public final class DelayedPublishes {
         publish.who().resumed();
     }
 
-    private static List<Property> decode(MessageHeaders headers) {
-        ByteBuf bytes = headers.bytes();
+    static List<Property> decode(ByteBuf bytes, int count) {
         var cursor = new HeaderCursor();
-        cursor.reset(bytes, bytes.readerIndex(), bytes.writerIndex(), headers.count());
+        cursor.reset(bytes, bytes.readerIndex(), bytes.writerIndex(), count);
         List<Property> all = new ArrayList<>();
         while (cursor.next()) {
             all.add(

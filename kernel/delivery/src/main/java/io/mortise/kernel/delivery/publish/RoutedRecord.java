@@ -3,7 +3,9 @@
 package io.mortise.kernel.delivery.publish;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.spi.broker.HeldMessage;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +14,21 @@ import org.jspecify.annotations.Nullable;
  * release.
  *
  * @param headers the encoded headers
+ * @param dueMillis the time until which the record is held outside its topic, or 0
  */
 public record RoutedRecord(
         PartitionKey partition,
         @Nullable ByteBuf key,
         @Nullable ByteBuf value,
         ByteBuf headers,
-        int headerCount) {}
+        int headerCount,
+        long dueMillis) {
+    /** Returns the form in which the record is held until its transaction is decided. */
+    public HeldMessage toUndecided() {
+        return DelayedPublishes.undecided(
+                key == null ? null : ByteBufUtil.getBytes(key),
+                value == null ? null : ByteBufUtil.getBytes(value),
+                DelayedPublishes.decode(headers, headerCount),
+                dueMillis);
+    }
+}

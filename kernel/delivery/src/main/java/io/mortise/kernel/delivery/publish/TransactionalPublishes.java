@@ -16,6 +16,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Address;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Message;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -49,7 +50,9 @@ public final class TransactionalPublishes {
     public CompletableFuture<RoutedRecord> route(PublishingClient who, Message message) {
         Address address = message.address();
         if (DelayedAddress.matches(address)) {
-            throw delayed(address);
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    address + ": this form of a delay cannot be part of a transaction");
         }
         throwIfRefused(PublishRules.address(services, who, address));
         byte[] bytes = address.bytes();
@@ -96,8 +99,9 @@ public final class TransactionalPublishes {
         if (headers.dueMillis() == 0 && writer.delayMillis() > 0) {
             headers.addDue(now + writer.delayMillis());
         }
-        if (headers.dueMillis() > now) {
-            checkDelay(who, address);
+        boolean delayed = headers.dueMillis() > now;
+        if (delayed) {
+            checkDelay(who, headers.dueMillis() - now);
         }
         return new RoutedRecord(
                 new PartitionKey(writer.topic().id(), writer.index()),
@@ -106,27 +110,21 @@ public final class TransactionalPublishes {
                         : Unpooled.wrappedBuffer(address.bytes(), place.keyFrom, place.keyLength),
                 message.payload(),
                 Unpooled.wrappedBuffer(ByteBufUtil.getBytes(headers.bytes())),
-                headers.count());
+                headers.count(),
+                // An address that the protocol chose is that of a queue, which holds the record
+                // back itself.
+                delayed && !who.authorized() ? headers.dueMillis() : 0);
     }
 
-    /**
-     * Only queues hold back a record of the log, so a delay needs an address that the protocol
-     * chose.
-     */
-    private void checkDelay(PublishingClient who, Address address) {
-        if (!who.authorized()) {
-            throw delayed(address);
+    private void checkDelay(PublishingClient who, long delayMillis) {
+        if (!who.authorized() && delayMillis > HeldMessages.MAX_DELAY_MILLIS) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST, "a message cannot be delayed by more than 366 days");
         }
         boolean exempt = who.isDelayAdmitted() || who.principal().isBroker();
         if (!exempt && services.held() instanceof ExemptHolding held) {
             throwIfRefused(held.checkQuota(who.principal().tenant()));
         }
-    }
-
-    private static RefusedException delayed(Address address) {
-        return new RefusedException(
-                Reason.UNSUPPORTED,
-                address + ": a delayed message to a topic cannot be part of a transaction");
     }
 
     private static void throwIfRefused(@Nullable Refusal refusal) {

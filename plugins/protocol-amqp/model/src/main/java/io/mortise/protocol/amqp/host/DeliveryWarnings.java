@@ -103,15 +103,6 @@ public final class DeliveryWarnings {
                 queue);
     }
 
-    /** Called for a delayed message that a transaction sends to a JMS topic. */
-    public void delayedInTransaction(String topic) {
-        warn(
-                "Delayed messages that a transaction sends to the JMS topic '{}' in vhost '{}'"
-                        + " reach only its subscriptions and bound queues. Send them outside a"
-                        + " transaction if MQTT or Kafka clients need them",
-                topic);
-    }
-
     void notParked(String queue) {
         warn(
                 "Queue '{}' in vhost '{}' drops messages that have expired or exceed its length"

@@ -24,7 +24,6 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -134,15 +133,6 @@ public final class Router {
                     "cannot publish to internal " + Names.of("exchange", name, host.name()));
         }
         return exchange;
-    }
-
-    /**
-     * Returns the targets of a message to {@code amq.topic} with a copy for each queue, in place of
-     * the append to its topic.
-     */
-    public Targets asCopies(AmqpConnection client, Targets targets, RoutingKeys keys) {
-        access.writeTopics(client, keys.all(), true);
-        return targets.asCopies(Set.of(), host(client));
     }
 
     public ReplyAddresses replies(AmqpConnection client) {

@@ -51,7 +51,7 @@ final class LocalTransaction {
         }
         route(publication);
         if (PublishMapping.isDelayed(publication.properties())) {
-            // It will wait in its queue with a timer, outside the limits of held messages.
+            // In a queue it will wait with a timer, outside the limits of held messages.
             connection.loop().usage().admit("a delayed message", ReplyCode.RESOURCE_ERROR);
         }
         int headerBytes = publication.properties().asBuffer().readableBytes();
@@ -82,7 +82,7 @@ final class LocalTransaction {
         if (publication.isToDeletedTemporaryTopic()) {
             return null;
         }
-        Targets targets = publication.routeInTransaction();
+        Targets targets = publication.route();
         if (publication.isUnroutable(targets) && !publication.isToTemporaryQueue()) {
             throw publication.unroutable();
         }

@@ -12,7 +12,6 @@ import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
 import io.mortise.protocol.amqp.v10.message.ConditionException;
 import io.mortise.protocol.amqp.v10.message.NodeAddress;
-import io.mortise.protocol.amqp.v10.message.PublishMapping;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Publisher;
 import io.netty.buffer.ByteBuf;
@@ -46,20 +45,6 @@ record Publication(
         return router().targets(
                         session.connection(), address.exchange(), address.key(), keys, properties)
                 .admitted();
-    }
-
-    /**
-     * Like {@link #route}, in a transaction. Only queues can hold back a delayed message of a
-     * transaction, so each gets a copy of one that is sent to a topic.
-     */
-    Targets routeInTransaction() {
-        Targets targets = route();
-        if (!targets.chosen() || !PublishMapping.isDelayed(properties)) {
-            return targets;
-        }
-        Amqp10Connection connection = session.connection();
-        connection.enteredHost().warnings().delayedInTransaction(address.key());
-        return router().asCopies(connection, targets, keys);
     }
 
     /** Returns true if the message reaches no queue or topic. A JMS topic needs no subscriber. */

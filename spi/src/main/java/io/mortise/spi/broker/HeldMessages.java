@@ -32,6 +32,12 @@ public interface HeldMessages {
      */
     String DELAY_CONFIG = "delivery.delay.ms";
 
+    /**
+     * The name under which a link learns the {@link #count} of a remote topic. In Kafka's protocol,
+     * it is the only config of the resource {@code TOPIC/held.messages}.
+     */
+    String COUNT_CONFIG = "held.messages";
+
     /** Holds a single message. See {@link #hold(String, Topic, int, List, Once)}. */
     default CompletionStage<Long> hold(
             String owner, Topic topic, int partition, HeldMessage message) {
@@ -118,6 +124,9 @@ public interface HeldMessages {
      * messages.
      */
     CompletionStage<List<Long>> undecided(String owner);
+
+    /** Returns the number of a topic's held messages, delayed or undecided. */
+    CompletionStage<Long> count(Topic topic);
 
     /**
      * A key that makes a repeated call idempotent. The last eight numbers of each source are

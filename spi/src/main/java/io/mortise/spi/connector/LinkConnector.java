@@ -23,7 +23,7 @@ public interface LinkConnector extends SourceConnector {
 
     /**
      * Returns the codec of the stored batches: {@code none}, {@code gzip}, {@code snappy}, {@code
-     * lz4} or {@code zstd}.
+     * lz4} or {@code zstd}; or {@code source} for {@link LinkTask#sourceCompression}.
      */
     String compression(Settings settings);
 

@@ -6,6 +6,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -29,6 +30,22 @@ public interface LinkTask extends SourceTask {
      * @param share accepts the names of the topics that belong to this task
      */
     List<RemoteTopic> topics(Predicate<String> share) throws Exception;
+
+    /**
+     * Returns the selected topics that the source has, but that the last result of {@link #topics}
+     * omits, for example because they have no leader. Their lag is unknown.
+     */
+    default Set<String> unavailableTopics() {
+        return Set.of();
+    }
+
+    /**
+     * Returns the codec that the source has used for the last records that were polled from a
+     * topic. See {@link LinkConnector#compression} for the names.
+     */
+    default String sourceCompression(String topic) {
+        return "none";
+    }
 
     /** Replaces the partitions to read. They belong to the last result of {@link #topics}. */
     void assign(List<Cursor> cursors) throws Exception;
@@ -62,7 +79,8 @@ public interface LinkTask extends SourceTask {
      * A topic of the remote cluster.
      *
      * @param id differs from that of an earlier topic with the same name; all zeros if unknown
-     * @param configs the topic configs that the copy should have
+     * @param configs the topic configs that the copy should have, and {@link
+     *     io.mortise.spi.broker.HeldMessages#COUNT_CONFIG} if the source reports it
      * @param partitions the readable offsets of each partition, in the order of their numbers
      */
     record RemoteTopic(String name, UUID id, Map<String, String> configs, List<Range> partitions) {

@@ -42,7 +42,7 @@ class LinkSwitchTest {
                     .hasMessageContaining("group 'nightly' reads topic 'jobs'")
                     .hasMessageContaining("findings that stop 'link promote': 2");
             assertThatThrownBy(() -> broker.command("link", "promote", "jobs"))
-                    .hasMessageContaining("delayed messages that still wait there");
+                    .hasMessageContaining("delayed messages that still wait in the source: 1");
             browser.step("logInByLink", Browser.token(broker.command("console")));
             browser.step("checkLink", "jobs", "nightly");
 

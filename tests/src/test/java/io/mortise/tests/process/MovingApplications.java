@@ -78,8 +78,9 @@ final class MovingApplications implements AutoCloseable {
         start(group, wanted -> consume(group, bootstrap, wanted));
     }
 
-    void startCounter(String bootstrap) {
-        start("counter", wanted -> count(bootstrap, wanted));
+    /** {@code purges} lets Streams delete the records of its repartition topic that it has read. */
+    void startCounter(String bootstrap, boolean purges) {
+        start("counter", wanted -> count(bootstrap, purges, wanted));
     }
 
     private void start(String name, Application application) {
@@ -141,7 +142,7 @@ final class MovingApplications implements AutoCloseable {
     }
 
     /** The store is in memory, so each start restores it from the changelog. */
-    private void count(String bootstrap, BooleanSupplier wanted) {
+    private void count(String bootstrap, boolean purges, BooleanSupplier wanted) {
         var builder = new StreamsBuilder();
         builder.stream("orders", Consumed.with(Serdes.String(), Serdes.String()))
                 .groupBy(
@@ -163,7 +164,7 @@ final class MovingApplications implements AutoCloseable {
                         "session.timeout.ms",
                         15_000,
                         "repartition.purge.interval.ms",
-                        2_000,
+                        purges ? 2_000 : Long.MAX_VALUE,
                         "commit.interval.ms",
                         500,
                         "statestore.cache.max.bytes",

@@ -42,7 +42,8 @@ final class MovingFromKafkaTest {
                 var applications = new MovingApplications(folder.resolve("state"))) {
             String old = kafka.bootstrap();
             createTopics(old);
-            startAll(applications, old);
+            // A purge in the source could outrun the link, and the verification would report a gap.
+            startAll(applications, old, false);
             applications.startConsumer("billing", old);
             awaitProgress(applications, old);
 
@@ -64,14 +65,14 @@ final class MovingFromKafkaTest {
             // The producer stops last, so that the others move with a backlog.
             applications.stop("audit", "counter", "producer");
             terminal.run(promote);
-            startAll(applications, broker.bootstrap());
+            startAll(applications, broker.bootstrap(), true);
             awaitProgress(applications, broker.bootstrap());
             assertThat(broker.command("link", "status", "old")).doesNotContain("problem");
             assertPruningSparesPromotedTopics(broker);
 
             applications.stop("billing", "audit", "counter", "producer");
             terminal.run(steps.next());
-            startAll(applications, old);
+            startAll(applications, old, true);
             applications.startConsumer("billing", old);
             awaitProgress(applications, old);
 
@@ -101,10 +102,11 @@ final class MovingFromKafkaTest {
         }
     }
 
-    private static void startAll(MovingApplications applications, String bootstrap) {
+    private static void startAll(
+            MovingApplications applications, String bootstrap, boolean purges) {
         applications.startProducer(bootstrap);
         applications.startConsumer("audit", bootstrap);
-        applications.startCounter(bootstrap);
+        applications.startCounter(bootstrap, purges);
     }
 
     private static void awaitProgress(MovingApplications applications, String bootstrap) {

@@ -362,6 +362,11 @@ public final class BrokerHeldMessages implements HeldMessages, ExemptHolding, Au
     }
 
     @Override
+    public CompletionStage<Long> count(Topic topic) {
+        return ifAny(0L, holding -> completedFuture(holding.index().size(topic.id())));
+    }
+
+    @Override
     public CompletionStage<List<Long>> undecided(String owner) {
         return ifAny(
                 List.of(),

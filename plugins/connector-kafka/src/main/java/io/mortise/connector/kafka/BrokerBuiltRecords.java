@@ -3,11 +3,17 @@
 
 package io.mortise.connector.kafka;
 
+import static io.mortise.connector.kafka.ConsumerFields.INTERNALS;
+import static io.mortise.connector.kafka.ConsumerFields.field;
+import static io.mortise.connector.kafka.ConsumerFields.get;
+
 import io.mortise.spi.record.BatchHeader;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +31,9 @@ import java.util.function.Predicate;
  * consumer's thread.
  */
 final class BrokerBuiltRecords {
-    private static final String INTERNALS = "org.apache.kafka.clients.consumer.internals.";
+
     private static final int ATTRIBUTES_INDEX = 21;
 
-    private final Field delegate = field(KafkaConsumer.class.getName(), "delegate");
-    private final Field fetcher = field(INTERNALS + "ClassicKafkaConsumer", "fetcher");
     private final Field fetchBuffer = field(INTERNALS + "AbstractFetch", "fetchBuffer");
     private final Field currentFetch = field(INTERNALS + "FetchBuffer", "nextInLineFetch");
     private final Field currentBatch = field(INTERNALS + "CompletedFetch", "currentBatch");
@@ -45,6 +49,11 @@ final class BrokerBuiltRecords {
     /** Looks only for the records whose headers pass a test. */
     BrokerBuiltRecords(Predicate<Headers> wanted) {
         this.wanted = wanted;
+    }
+
+    /** Returns the codec of the batch whose record is being deserialized. */
+    CompressionType currentCodec() {
+        return ((RecordBatch) get(currentBatch, get(currentFetch, buffer))).compressionType();
     }
 
     private boolean isCurrentBatchBuilt() {
@@ -68,7 +77,7 @@ final class BrokerBuiltRecords {
 
     /** Begins to observe a consumer of the classic group protocol that has these deserializers. */
     void observe(KafkaConsumer<?, ?> consumer) {
-        buffer = get(fetchBuffer, get(fetcher, get(delegate, consumer)));
+        buffer = get(fetchBuffer, ConsumerFields.of(consumer, "fetcher"));
     }
 
     boolean contains(ConsumerRecord<?, ?> record) {
@@ -78,23 +87,5 @@ final class BrokerBuiltRecords {
     /** Forgets the records so far. */
     void clear() {
         found.clear();
-    }
-
-    private static Object get(Field field, @Nullable Object owner) {
-        try {
-            return field.get(owner);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static Field field(String owner, String name) {
-        try {
-            Field field = Class.forName(owner).getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Kafka's client is not supported", e);
-        }
     }
 }

@@ -65,9 +65,10 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
                         Setting.text(
                                         COMPRESSION,
                                         "The codec of the copy, which its Kafka consumers must"
-                                                + " support.")
-                                .oneOf("zstd", "lz4", "snappy", "gzip", "none")
-                                .orElse("zstd"))
+                                                + " support. By default, each topic keeps the codec"
+                                                + " that it has in the source.")
+                                .oneOf("source", "zstd", "lz4", "snappy", "gzip", "none")
+                                .orElse("source"))
                 .forEach(it -> settings.add(it.in(GROUP)));
         settings.addAll(Cluster.settings(KafkaSource.CONSUMER));
         return settings;

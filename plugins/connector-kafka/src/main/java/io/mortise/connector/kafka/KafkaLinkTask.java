@@ -21,11 +21,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -51,6 +56,9 @@ final class KafkaLinkTask implements LinkTask {
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final String NO_EPOCH = "-1";
 
+    /** The polls in which a single partition should answer a fetch. */
+    private static final int PROBE_POLLS = 10;
+
     private final Settings settings;
     private final BrokerBuiltRecords built = new BrokerBuiltRecords(_ -> true);
     private final MetadataWatch watch = new MetadataWatch(built);
@@ -67,6 +75,12 @@ final class KafkaLinkTask implements LinkTask {
     /** The topics that the link's user may not read. They are tried again at each assignment. */
     private final Set<String> unreadable = new TreeSet<>();
 
+    /** The partitions whose next batch cannot be fetched, each with its warning. */
+    private final Map<TopicPartition, String> oversized = new HashMap<>();
+
+    /** The codec of the last record that was polled from each topic. */
+    private final Map<String, CompressionType> codecs = new HashMap<>();
+
     /** The last range of each partition that was deleted unread. Kept across reconnections. */
     private final Map<TopicPartition, Range> missed = new HashMap<>();
 
@@ -74,6 +88,7 @@ final class KafkaLinkTask implements LinkTask {
     private final Set<SourceRecord> trusted = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
+    private @Nullable OversizedResponses responses;
     private @Nullable Admin admin;
     private @Nullable RemoteTopics remote;
 
@@ -92,6 +107,19 @@ final class KafkaLinkTask implements LinkTask {
         }
     }
 
+    /** Notes the codec of each record that has a value. */
+    private final class CodecWatch extends BrokerBuiltRecords.Deserializer {
+        CodecWatch() {
+            built.super();
+        }
+
+        @Override
+        public byte[] deserialize(String topic, Headers headers, ByteBuffer data) {
+            codecs.put(topic, built.currentCodec());
+            return super.deserialize(topic, headers, data);
+        }
+    }
+
     KafkaLinkTask(Settings settings) {
         this.settings = settings;
     }
@@ -101,13 +129,13 @@ final class KafkaLinkTask implements LinkTask {
         cursors.clear();
         topics.clear();
         shorter.clear();
+        oversized.clear();
         try {
             admin = Admin.create(LinkClients.admin(settings));
             remote = new RemoteTopics(admin, settings);
-            consumer =
-                    new KafkaConsumer<>(
-                            LinkClients.consumer(settings), watch, built.new Deserializer());
+            consumer = new KafkaConsumer<>(LinkClients.consumer(settings), watch, new CodecWatch());
             built.observe(consumer);
+            responses = OversizedResponses.of(consumer);
         } catch (RuntimeException e) {
             throw explain(e);
         }
@@ -127,10 +155,23 @@ final class KafkaLinkTask implements LinkTask {
         }
         topics.clear();
         described.forEach(it -> topics.put(it.name(), it));
+        codecs.keySet().retainAll(topics.keySet());
         return described;
     }
 
-    /** A refused login is retried, because nobody watches a standby while a password rotates. */
+    @Override
+    public Set<String> unavailableTopics() {
+        return remote.unavailable();
+    }
+
+    @Override
+    public String sourceCompression(String topic) {
+        return codecs.getOrDefault(topic, CompressionType.NONE).name;
+    }
+
+    /**
+     * Makes a refused login retriable, so that the link resumes by itself after a password change.
+     */
     private static Exception explain(Exception failure) {
         Exception explained = Cluster.explain(failure);
         return explained.getCause() instanceof SaslAuthenticationException refusal
@@ -164,11 +205,24 @@ final class KafkaLinkTask implements LinkTask {
         consumer.assign(cursors.keySet());
         cursors.forEach(
                 (partition, cursor) -> {
-                    if (!cursor.equals(before.get(partition))) {
+                    if (!cursor.equals(before.get(partition)) || isPastOversizedBatch(cursor)) {
+                        oversized.remove(partition);
+                        consumer.resume(List.of(partition));
                         consumer.seek(partition, seekTarget(cursor));
                     }
                 });
+        oversized.keySet().retainAll(cursors.keySet());
         findShorterLogs();
+    }
+
+    /** Returns true if the source has deleted the batch at which a partition is stopped. */
+    private boolean isPastOversizedBatch(Cursor cursor) {
+        return oversized.containsKey(new TopicPartition(cursor.topic(), cursor.partition()))
+                && range(cursor).start() > cursor.offset();
+    }
+
+    private Range range(Cursor cursor) {
+        return topics.get(cursor.topic()).partitions().get(cursor.partition());
     }
 
     private static OffsetAndMetadata seekTarget(Cursor cursor) {
@@ -188,7 +242,7 @@ final class KafkaLinkTask implements LinkTask {
         shorter.clear();
         for (Map.Entry<TopicPartition, Cursor> each : List.copyOf(cursors.entrySet())) {
             Cursor cursor = each.getValue();
-            Range range = topics.get(cursor.topic()).partitions().get(cursor.partition());
+            Range range = range(cursor);
             if (Math.max(range.start(), range.end()) < cursor.offset()) {
                 shorter.add(each.getKey());
             }
@@ -230,7 +284,70 @@ final class KafkaLinkTask implements LinkTask {
             cursors.keySet().removeIf(it -> unreadable.contains(it.topic()));
             consumer.assign(cursors.keySet());
         }
+        if (responses.takeRefusedBytes() > 0) {
+            pauseOversizedPartition();
+        }
         return records;
+    }
+
+    /**
+     * Finds a partition whose next batch exceeds the limit of responses, and so blocks all that are
+     * fetched with it. The refused response does not name it, so each that lags is fetched alone,
+     * beginning with the topics that allow the largest batches.
+     */
+    private void pauseOversizedPartition() {
+        List<Cursor> suspects =
+                cursors.entrySet().stream()
+                        .filter(it -> !oversized.containsKey(it.getKey()))
+                        .map(Map.Entry::getValue)
+                        .filter(it -> range(it).end() > it.offset())
+                        .sorted(Comparator.comparingLong(this::maxBatchBytes).reversed())
+                        .toList();
+        for (Cursor cursor : suspects) {
+            var partition = new TopicPartition(cursor.topic(), cursor.partition());
+            int bytes = refusedBytes(partition, cursor.offset());
+            if (bytes > 0) {
+                consumer.pause(List.of(partition));
+                oversized.put(
+                        partition,
+                        "partition %s is stopped at offset %d, because its next batch has about %d bytes. Raise consumer.fetch.max.bytes to that size"
+                                .formatted(partition, cursor.offset(), bytes));
+                return;
+            }
+        }
+    }
+
+    private long maxBatchBytes(Cursor cursor) {
+        return Long.parseLong(
+                topics.get(cursor.topic()).configs().getOrDefault("max.message.bytes", "0"));
+    }
+
+    /**
+     * Returns the size of the response to a fetch of one partition if it is refused, otherwise 0.
+     */
+    private int refusedBytes(TopicPartition partition, long offset) {
+        var probe =
+                new KafkaConsumer<>(
+                        LinkClients.consumer(settings),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer());
+        try {
+            OversizedResponses watched = OversizedResponses.of(probe);
+            probe.assign(List.of(partition));
+            probe.seek(partition, offset);
+            int bytes = 0;
+            for (int i = 0; i < PROBE_POLLS && bytes == 0; i++) {
+                if (!probe.poll(WAIT).nextOffsets().isEmpty()) {
+                    return 0;
+                }
+                bytes = watched.takeRefusedBytes();
+            }
+            return bytes;
+        } catch (OffsetOutOfRangeException | TopicAuthorizationException _) {
+            return 0; // The task's own consumer handles these.
+        } finally {
+            probe.close(CloseOptions.timeout(Duration.ZERO));
+        }
     }
 
     /** The consumer has moved past the gathered records, also if a later poll has failed. */
@@ -357,6 +474,7 @@ final class KafkaLinkTask implements LinkTask {
             warnings.add(
                     "topic '%s' is not copied: the link's user needs Read on it".formatted(topic));
         }
+        warnings.addAll(oversized.values());
         warnings.addAll(omittedTopics.values());
         for (String group : forbiddenGroups) {
             warnings.add(

@@ -2,29 +2,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.connector.LinkTask.Range;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 import io.mortise.spi.connector.Settings;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
@@ -36,6 +43,7 @@ final class RemoteTopics {
     private final List<String> names;
     private final Predicate<String> selection;
     private final List<String> excludedConfigs;
+    private final Set<String> unavailable = new TreeSet<>();
 
     RemoteTopics(Admin admin, Settings settings) {
         this.admin = admin;
@@ -100,6 +108,8 @@ final class RemoteTopics {
                                                     .formatted(topic.name(), it.partition())),
                             () -> topics.put(topic.name(), topic));
         }
+        // Read before the offsets, so that a message which becomes due meanwhile is in one of them.
+        Map<String, String> heldCounts = heldCounts(topics.keySet(), configs);
         ListOffsetsResult starts =
                 offsets(topics.values(), OffsetSpec.earliest(), IsolationLevel.READ_COMMITTED);
         ListOffsetsResult ends =
@@ -111,11 +121,13 @@ final class RemoteTopics {
             String name = topic.name();
             try {
                 Config config = configs.get(resource(name)).get();
+                Map<String, String> linked = RemoteConfigs.linked(config, excludedConfigs);
+                linked.compute(HeldMessages.COUNT_CONFIG, (_, _) -> heldCounts.get(name));
                 described.add(
                         new RemoteTopic(
                                 name,
                                 uuid(topic.topicId()),
-                                RemoteConfigs.linked(config, excludedConfigs),
+                                linked,
                                 ranges(topic, starts, ends, highs)));
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof AuthorizationException)) {
@@ -127,7 +139,46 @@ final class RemoteTopics {
                                 .formatted(name));
             }
         }
+        unavailable.clear();
+        found.stream().filter(omitted::containsKey).forEach(unavailable::add);
         return described;
+    }
+
+    /** Returns the topics that the last description has omitted although the source has them. */
+    Set<String> unavailable() {
+        return Set.copyOf(unavailable);
+    }
+
+    /** Returns the number of held messages of those topics for which a Mortise reports it. */
+    private Map<String, String> heldCounts(
+            Set<String> topics, Map<ConfigResource, KafkaFuture<Config>> configs)
+            throws InterruptedException {
+        Map<String, ConfigResource> asked = new HashMap<>();
+        for (String topic : topics) {
+            if (valueOf(configs.get(resource(topic)), HeldMessages.DELAY_CONFIG) != null) {
+                asked.put(topic, resource(topic + "/" + HeldMessages.COUNT_CONFIG));
+            }
+        }
+        var answers = admin.describeConfigs(asked.values()).values();
+        Map<String, String> counts = new HashMap<>();
+        for (Map.Entry<String, ConfigResource> each : asked.entrySet()) {
+            String count = valueOf(answers.get(each.getValue()), HeldMessages.COUNT_CONFIG);
+            if (count != null) {
+                counts.put(each.getKey(), count);
+            }
+        }
+        return counts;
+    }
+
+    /** Returns null if the resource lacks the config, or cannot be described. */
+    private static @Nullable String valueOf(@Nullable KafkaFuture<Config> answer, String name)
+            throws InterruptedException {
+        try {
+            ConfigEntry entry = Objects.requireNonNull(answer).get().get(name);
+            return entry == null ? null : entry.value();
+        } catch (ExecutionException _) {
+            return null;
+        }
     }
 
     private static ConfigResource resource(String topic) {

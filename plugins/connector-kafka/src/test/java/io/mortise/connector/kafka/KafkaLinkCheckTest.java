@@ -5,7 +5,10 @@ package io.mortise.connector.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.spi.testing.Await;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -13,20 +16,26 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 
 /** Checks links from Apache Kafka, and the commands that the findings stop. */
 @Tag("system")
@@ -154,12 +163,7 @@ class KafkaLinkCheckTest extends LinkFixture {
 
     @Test
     void theRightsForTheWayBackAreCheckedBeforeThePromotion() throws Exception {
-        create("stock", 1, Map.of());
-        write("stock", 10);
-        commit(source, "stock-report", "stock", 5);
-        allow("reader", ResourceType.TOPIC, "stock", AclOperation.READ);
-        allow("reader", ResourceType.TOPIC, "stock", AclOperation.DESCRIBE_CONFIGS);
-        allow("reader", ResourceType.GROUP, "stock-report", AclOperation.DESCRIBE);
+        createReadable("reader", "stock", "stock-report", 5);
         try (var broker = ConnectorBroker.start(data, PLUGIN)) {
             linkAs(broker, "reader", "stock", "stock-report");
             awaitEqual(broker, "stock");
@@ -184,12 +188,7 @@ class KafkaLinkCheckTest extends LinkFixture {
 
     @Test
     void aForbiddenGroupOrARefusedLoginStopsNothingElse() throws Exception {
-        create("visits", 1, Map.of());
-        write("visits", 10);
-        commit(source, "visits-billing", "visits", 7);
-        allow("narrow", ResourceType.TOPIC, "visits", AclOperation.READ);
-        allow("narrow", ResourceType.TOPIC, "visits", AclOperation.DESCRIBE_CONFIGS);
-        allow("narrow", ResourceType.GROUP, "visits-billing", AclOperation.DESCRIBE);
+        createReadable("narrow", "visits", "visits-billing", 7);
         try (var broker = ConnectorBroker.start(data, PLUGIN);
                 Admin local = admin(broker.bootstrap())) {
             linkAs(broker, "narrow", "visits", "visits-billing,visits-audit");
@@ -202,12 +201,10 @@ class KafkaLinkCheckTest extends LinkFixture {
                     .hasMessageContaining("group 'visits-audit' may not be described");
 
             setPassword("narrow", "another");
+            Await.until("the end of the old password", () -> refusesLogin("narrow"));
+            broker.request("POST", "/connectors/old/restart", null);
             ConnectorBroker.await(
-                    () -> {
-                        broker.request("POST", "/connectors/old/restart", null);
-                        Thread.sleep(1_000);
-                        return broker.status("old").toString().contains("uthentication");
-                    },
+                    () -> broker.status("old").toString().contains("uthentication"),
                     () -> "the login is not refused");
             setPassword("narrow", "secret");
             write("visits", 10);
@@ -233,7 +230,65 @@ class KafkaLinkCheckTest extends LinkFixture {
             write("node.healthy", 10);
             assertThat(awaitEqual(broker, "node.healthy")).hasSize(1 + 10);
             assertThat(check(broker)).contains("TOPIC_UNREADABLE node.lost");
+            assertThat(broker.status("old").path("lag"))
+                    .filteredOn(it -> it.has("staleSeconds"))
+                    .map(it -> it.path("topic").asText())
+                    .containsExactly("node.lost");
         }
+    }
+
+    @Test
+    void anOversizedBatchStopsOnlyItsPartition() throws Exception {
+        create("huge.video", 1, Map.of("max.message.bytes", "50000000"));
+        create("huge.clicks", 1, Map.of());
+        Map<String, Object> large =
+                Map.of("max.request.size", 50_000_000, "buffer.memory", 50_000_000);
+        try (var broker = ConnectorBroker.start(data, PLUGIN);
+                var producer = producer(kafka.bootstrap(), large)) {
+            producer.send(new ProducerRecord<>("huge.video", "x".repeat(35_000_000))).get();
+            link(broker, "huge[.].*", "");
+
+            awaitWarning(broker, "partition huge.video-0 is stopped at offset 0");
+            write("huge.clicks", 10);
+            assertThat(awaitEqual(broker, "huge.clicks")).hasSize(1 + 10);
+            assertThat(check(broker)).contains("LAG huge.video");
+        }
+    }
+
+    @Test
+    void aMortiseSourceIsRefusedOnlyForTheTopicsThatHaveDelayedMessages(@TempDir Path other)
+            throws Exception {
+        try (var first = ConnectorBroker.start(other, PLUGIN);
+                var broker = ConnectorBroker.start(data, PLUGIN);
+                var producer = producer(first.bootstrap(), Map.of())) {
+            var delayed = new ProducerRecord<>("later", "k", "v");
+            delayed.headers().add("mortise-delay-ms", "3600000".getBytes(UTF_8));
+            producer.send(delayed).get();
+            producer.send(new ProducerRecord<>("now", "k", "v")).get();
+            broker.connector(
+                    "old",
+                    PLUGIN,
+                    "",
+                    settings("now|later", "").replace(kafka.bootstrap(), first.bootstrap()));
+
+            ConnectorBroker.await(
+                    () -> check(broker).equals(List.of("DELAYED_MESSAGES later")),
+                    () -> "the findings differ");
+            assertThatThrownBy(() -> complete(broker, "promote", "{}"))
+                    .hasMessageContaining("still wait in the source: 1");
+            complete(broker, "promote", "{'topics': ['now']}");
+        }
+    }
+
+    /** Creates a topic of ten records and a group, which a user may copy. */
+    private static void createReadable(String user, String topic, String group, long offset)
+            throws Exception {
+        create(topic, 1, Map.of());
+        write(topic, 10);
+        commit(source, group, topic, offset);
+        allow(user, ResourceType.TOPIC, topic, AclOperation.READ);
+        allow(user, ResourceType.TOPIC, topic, AclOperation.DESCRIBE_CONFIGS);
+        allow(user, ResourceType.GROUP, group, AclOperation.DESCRIBE);
     }
 
     /** Returns the kind, topic and group of each finding. */
@@ -266,10 +321,35 @@ class KafkaLinkCheckTest extends LinkFixture {
                 """
                 {"type": "link", "bootstrap.servers": "%s", "source.topics": "%s",
                  "source.groups": "%s", "security.protocol": "SASL_PLAINTEXT",
-                 "sasl.mechanism": "SCRAM-SHA-256", "sasl.jaas.config":
-                 "org.apache.kafka.common.security.scram.ScramLoginModule required username='%s' password='secret';"}
+                 "sasl.mechanism": "SCRAM-SHA-256", "sasl.jaas.config": "%s"}
                 """
-                        .formatted(secured, topics, groups, user));
+                        .formatted(secured, topics, groups, jaas(user)));
+    }
+
+    private static boolean refusesLogin(String user) {
+        Map<String, Object> config =
+                Map.of(
+                        "bootstrap.servers",
+                        secured,
+                        "security.protocol",
+                        "SASL_PLAINTEXT",
+                        "sasl.mechanism",
+                        "SCRAM-SHA-256",
+                        "sasl.jaas.config",
+                        jaas(user));
+        try (Admin admin = Admin.create(config)) {
+            admin.listTopics().names().get();
+            return false;
+        } catch (ExecutionException e) {
+            return e.getCause() instanceof SaslAuthenticationException;
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static String jaas(String user) {
+        return "%s required username='%s' password='secret';"
+                .formatted(ScramLoginModule.class.getName(), user);
     }
 
     private static void setPassword(String user, String password) throws Exception {

@@ -4,6 +4,7 @@ package io.mortise.connector.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
@@ -122,7 +123,7 @@ class KafkaLinkTest extends LinkFixture {
     }
 
     @Test
-    void aCopyTakesLittleMoreSpaceThanItsSource() throws Exception {
+    void aCopyKeepsTheCompressionOfItsSource() throws Exception {
         var random = new Random(1);
         List<String> codecs = List.of("none", "lz4", "gzip", "zstd");
         for (String codec : codecs) {
@@ -147,7 +148,7 @@ class KafkaLinkTest extends LinkFixture {
                 assertThat(awaitEqual(broker, "size." + codec)).hasSize(1 + 20_000);
                 assertThat(bytes(local, "size." + codec))
                         .as(codec)
-                        .isBetween(1L, bytes(source, "size." + codec) * 12 / 10);
+                        .isCloseTo(bytes(source, "size." + codec), withinPercentage(20));
             }
         }
     }

@@ -13,6 +13,7 @@ import io.netty.buffer.Unpooled;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Encodes the records of a link in batches that cover all offsets, as engines require. The offsets
@@ -26,7 +27,7 @@ final class LinkBatches {
     /** The names of the codecs, in the order of their numbers. */
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
-    private final int codec;
+    private final UnaryOperator<String> compression;
     private final Predicate<SourceRecord> brokerBuilt;
     private final BatchBuilder builder = new BatchBuilder();
     private final ByteBuf headers = Unpooled.buffer();
@@ -40,14 +41,21 @@ final class LinkBatches {
     /**
      * Creates the encoder.
      *
+     * @param compression returns the name of the codec for a topic
      * @param brokerBuilt accepts the records whose reserved headers are valid
      */
-    LinkBatches(String compression, Predicate<SourceRecord> brokerBuilt) {
+    LinkBatches(UnaryOperator<String> compression, Predicate<SourceRecord> brokerBuilt) {
+        this.compression = compression;
         this.brokerBuilt = brokerBuilt;
-        codec = CODECS.indexOf(compression);
+    }
+
+    private int codecOf(List<SourceRecord> records) {
+        String name = records.isEmpty() ? "none" : compression.apply(records.getFirst().topic());
+        int codec = CODECS.indexOf(name);
         if (codec < 0) {
-            throw new IllegalArgumentException("unknown compression codec " + compression);
+            throw new IllegalArgumentException("unknown compression codec " + name);
         }
+        return codec;
     }
 
     /**
@@ -59,6 +67,7 @@ final class LinkBatches {
     void encode(long from, long to, List<SourceRecord> records, long[] offsets, Target target)
             throws InterruptedException {
         requireAscending(from, to, offsets);
+        int codec = codecOf(records);
         ByteBuf bytes = Unpooled.buffer();
         int index = 0;
         long base = from;

@@ -34,7 +34,7 @@ public record LinkFinding(
         LAG("Wait until the link has caught up", PROMOTE, DELETE),
         LAST_KNOWN_LAG("Let the link catch up", PROMOTE, DELETE),
         DELAYED_MESSAGES(
-                "Make sure that 'mortise delayed list' shows none there, and accept this finding",
+                "Wait until 'mortise delayed list' shows none there, or accept this finding",
                 PROMOTE,
                 DELETE),
         MISSED_DELETIONS(

@@ -76,7 +76,8 @@ final class LinkFindings {
                 cases.getFirst().message
                         + (others == 0 ? "" : " (further partitions like it: " + others + ")"),
                 records,
-                // Whoever accepts running producers accepts any number of their records.
+                // The lag of a growing topic changes constantly, so a confirmation does not bound
+                // it.
                 subject.kind == Kind.PRODUCERS ? 0 : records + others);
     }
 }

@@ -99,7 +99,9 @@ final class LinkTopics {
         if (!mayWrite(link, remote.name())) {
             throw refused("the link may not write to it");
         }
-        Map<String, String> configs = new HashMap<>(BrokerTopics.normalized(remote.configs()));
+        Map<String, String> given = new HashMap<>(remote.configs());
+        given.remove(HeldMessages.COUNT_CONFIG);
+        Map<String, String> configs = new HashMap<>(BrokerTopics.normalized(given));
         configs.remove(HeldMessages.DELAY_CONFIG); // See SourceDelay.
         int partitions = remote.partitions().size();
         Topic local = topics.find(link.tenant(), remote.name());

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -44,6 +45,11 @@ final class LinkWork implements LinkTasks.Copy {
 
     /** The maximum number of checks, {@link #IDLE_MILLIS} apart, for a partition's new owner. */
     private static final int OWNER_ATTEMPTS = 40;
+
+    /**
+     * The partitions of a topic when its ends were last read; none if this task has not read them.
+     */
+    private record LastKnown(List<LinkedLog> logs, long nanos) {}
 
     private final TaskGroup group;
     private final TaskContext context;
@@ -62,6 +68,9 @@ final class LinkWork implements LinkTasks.Copy {
 
     /** The partitions by {@link LinkCheckpoint#key}. The map is replaced, never changed. */
     private volatile Map<String, LinkedLog> logs = Map.of();
+
+    /** The topics whose ends the source does not report now. The map is replaced, never changed. */
+    private volatile Map<String, LastKnown> unavailable = Map.of();
 
     private List<String> topicWarnings = List.of();
     private @Nullable LinkStore store;
@@ -89,9 +98,10 @@ final class LinkWork implements LinkTasks.Copy {
         this.ends = new SourceReading(context.plugin().clock());
         this.groups = new LinkGroups(group, context, links, connector.groups(context.settings()));
         this.task = connector.task(context);
+        String compression = connector.compression(context.settings());
         this.batches =
                 new LinkBatches(
-                        connector.compression(context.settings()),
+                        compression.equals("source") ? task::sourceCompression : _ -> compression,
                         connector.trustsSource(context.settings())
                                 ? task::isBrokerBuilt
                                 : _ -> false);
@@ -104,12 +114,22 @@ final class LinkWork implements LinkTasks.Copy {
 
     @Override
     public List<PartitionLag> lag() {
-        Long staleSeconds = knowsLag() ? null : ends.ageSeconds();
-        return logs.values().stream().map(it -> it.lag(staleSeconds)).toList();
+        Long staleSeconds = readsSource() ? null : ends.ageSeconds();
+        List<PartitionLag> all = new ArrayList<>();
+        logs.values().forEach(it -> all.add(it.lag(staleSeconds)));
+        for (LastKnown topic : unavailable.values()) {
+            long ageSeconds = TimeUnit.NANOSECONDS.toSeconds(nanoTime() - topic.nanos);
+            topic.logs.forEach(it -> all.add(it.lag(ageSeconds)));
+        }
+        return all;
     }
 
     @Override
     public boolean knowsLag() {
+        return readsSource() && unavailable.isEmpty();
+    }
+
+    private boolean readsSource() {
         return ends.isCurrent() && thread.state() == State.RUNNING;
     }
 
@@ -172,7 +192,9 @@ final class LinkWork implements LinkTasks.Copy {
         warnings.addAll(
                 transactions.refresh(
                         pairs.stream().map(LinkTopics.Pair::remote).toList(), nanoTime()));
+        Map<String, LastKnown> omitted = lastKnown(thread.call(task::unavailableTopics));
         logs = resumed;
+        unavailable = omitted;
         ends.succeeded();
         topicWarnings = warnings;
         thread.call(
@@ -182,6 +204,19 @@ final class LinkWork implements LinkTasks.Copy {
                     return true;
                 });
         thread.call(() -> promoted().refresh(remotes));
+    }
+
+    /** Keeps the partitions of unavailable topics. A promoted topic has no lag. */
+    private Map<String, LastKnown> lastKnown(Set<String> names) {
+        Map<String, LastKnown> known = new HashMap<>();
+        long readNanos = nanoTime() - TimeUnit.SECONDS.toNanos(ends.ageSeconds());
+        for (String name : names) {
+            List<LinkedLog> last =
+                    logs.values().stream().filter(it -> it.topic().equals(name)).toList();
+            known.put(name, unavailable.getOrDefault(name, new LastKnown(last, readNanos)));
+        }
+        known.keySet().removeAll(Promotion.all(store().all()).keySet());
+        return known;
     }
 
     /** The link owns a reverted topic only to keep producers out, so retention spares nothing. */

@@ -59,6 +59,10 @@ final class LinkedLog {
         return LinkCheckpoint.key(partition.topic().name(), partition.index());
     }
 
+    String topic() {
+        return partition.topic().name();
+    }
+
     long end() {
         return end;
     }

@@ -74,14 +74,26 @@ final class TopicFindings {
             } else {
                 addLag(local, remote);
             }
+            addHeldMessages(remote);
         }
-        // Only a Mortise has this config. Kafka's protocol does not show its delayed messages.
-        if (now.values().stream()
-                .anyMatch(it -> it.configs().containsKey(HeldMessages.DELAY_CONFIG))) {
+    }
+
+    /** Only a Mortise has delayed messages, and releases before 0.10.0 do not count them. */
+    private void addHeldMessages(RemoteTopic remote) {
+        String reported = remote.configs().get(HeldMessages.COUNT_CONFIG);
+        long count = reported == null ? 0 : Long.parseLong(reported);
+        if (count > 0) {
+            findings.ofTopic(
+                    Kind.DELAYED_MESSAGES,
+                    remote.name(),
+                    "topic '%s' has delayed messages that still wait in the source: %d"
+                            .formatted(remote.name(), count),
+                    count);
+        } else if (reported == null && remote.configs().containsKey(HeldMessages.DELAY_CONFIG)) {
             findings.ofLink(
                     Kind.DELAYED_MESSAGES,
-                    "the source is a Mortise, and delayed messages that still wait there are"
-                            + " neither copied nor visible to the link");
+                    "the source is a Mortise that does not report whether delayed messages still"
+                            + " wait there");
         }
     }
 

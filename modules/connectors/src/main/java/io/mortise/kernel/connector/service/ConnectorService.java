@@ -21,7 +21,6 @@ import io.mortise.kernel.connector.pool.TaskNode;
 import io.mortise.kernel.connector.settings.ConfinedFiles;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.held.HeldDirectory;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.node.ActiveNode;
@@ -167,10 +166,10 @@ public final class ConnectorService implements NodeService {
     }
 
     private static Links links(ActiveNode node) {
-        HeldDirectory held = node.held().directory();
+
         return new Links(
                 () -> node.protocols().with(ConsumerGroupImports.class).get("kafka"),
-                topic -> held.summary(topic).thenApply(it -> it.delayed() + it.undecided()));
+                node.held()::count);
     }
 
     private static ConnectorServices services(

@@ -58,7 +58,7 @@ class LinkBatchesTest {
     private void encode(long from, long to, int valueBytes, long... offsets) throws Exception {
         var record = new SourceRecord("t", 0, 1, null, new byte[valueBytes], List.of(), null);
         List<SourceRecord> records = Collections.nCopies(offsets.length, record);
-        new LinkBatches("none", _ -> false).encode(from, to, records, offsets, this::describe);
+        new LinkBatches(_ -> "none", _ -> false).encode(from, to, records, offsets, this::describe);
     }
 
     private void describe(ByteBuf batch, long base) {

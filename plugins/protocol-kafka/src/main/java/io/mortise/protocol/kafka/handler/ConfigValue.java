@@ -45,6 +45,10 @@ record ConfigValue(ConfigKey key, String value, byte source) {
                 : new ConfigValue(key, own, DYNAMIC_GROUP_CONFIG);
     }
 
+    static ConfigValue ofFigure(ConfigKey key, long figure) {
+        return new ConfigValue(key, Long.toString(figure), DEFAULT_CONFIG);
+    }
+
     static ConfigValue ofBroker(ConfigKey key) {
         return new ConfigValue(key, key.defaultValue(), STATIC_BROKER_CONFIG);
     }

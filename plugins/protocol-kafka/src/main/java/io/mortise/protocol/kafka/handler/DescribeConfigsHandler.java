@@ -6,6 +6,7 @@ import io.mortise.protocol.kafka.coordinator.GroupConfigs;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.ConfigKey;
 import io.mortise.spi.security.Operation;
@@ -33,6 +34,19 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
      * configs, so unlimited duplicates could fill the heap.
      */
     private static final int MAX_REPEATS = 1_000;
+
+    /**
+     * Appended to a topic's name to ask for the number of its held messages. That is no config of
+     * the topic itself, because tools set again what they have described.
+     */
+    private static final String HELD_SUFFIX = "/" + HeldMessages.COUNT_CONFIG;
+
+    private static final ConfigKey HELD_COUNT =
+            new ConfigKey(
+                    HeldMessages.COUNT_CONFIG,
+                    "long",
+                    "0",
+                    "The messages that wait until they are due or committed.");
 
     private final Services services;
     private final GroupConfigs groups;
@@ -96,12 +110,26 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
         }
 
         private void describeTopic(DescribeConfigsResource asked, DescribeConfigsResult result) {
-            String name = asked.resourceName();
+            String resource = asked.resourceName();
+            boolean ofHeld = resource.endsWith(HELD_SUFFIX);
+            String name =
+                    ofHeld
+                            ? resource.substring(0, resource.length() - HELD_SUFFIX.length())
+                            : resource;
             Topic topic = services.find(connection, name);
             if (!Access.topic(connection.identity(), Operation.DESCRIBE_CONFIGS, name)) {
                 fail(result, Errors.TOPIC_AUTHORIZATION_FAILED);
             } else if (topic == null) {
                 fail(result, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            } else if (ofHeld) {
+                completions.add(
+                        services.broker().heldMessages().count(topic),
+                        count ->
+                                result.configs()
+                                        .add(
+                                                ConfigValue.ofFigure(HELD_COUNT, count)
+                                                        .described(request.message(), true)),
+                        (error, message) -> fail(result, error, message));
             } else {
                 List<ConfigKey> keys = services.topics().configKeys();
                 add(asked, keys, key -> ConfigValue.ofTopic(topic, key), result);

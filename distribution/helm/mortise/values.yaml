@@ -5,12 +5,14 @@
 # Before you lower it, read "Shrink" in docs/administration/kubernetes.md.
 replicaCount: 1
 
-# For a replicaCount above 1. Further settings, such as electionTimeoutMillis, go into config.cluster.
+# For a replicaCount above 1, or a standby. Further settings, such as electionTimeoutMillis, go into config.cluster.
 cluster:
   existingSecret: ""        # required: a Secret with the key `cluster.key`, from `mortise cluster key`
   port: 9100                # the nodes reach each other on this port and the next
   antiAffinity: required    # or preferred: pods may share a machine, whose failure can then stop the cluster
   topologyKey: kubernetes.io/hostname  # topology.kubernetes.io/zone gives each pod a zone of its own
+  site: 0                   # 1 to 9 at further sites: the node ids then begin at ten times this. It cannot change
+  standbyOf: []             # with replicaCount 1: the members of another site, as id@host:port
   maintenance: false        # true: the pods mount their volumes and run no broker, for a recovery or a restore
 
 # Broker nodes serve the clients of a cluster and store nothing. If there are any, the Services select only them.

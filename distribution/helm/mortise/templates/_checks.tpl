@@ -47,6 +47,19 @@ SPDX-License-Identifier: Apache-2.0
 {{- if not (has $count (list 0 1 3 5)) -}}
 {{-   fail (printf "replicaCount is %d, but must be 1 for a single node, 3 or 5 for a cluster, or 0 to stop" $count) -}}
 {{- end -}}
+{{- $standby := (default dict .Values.cluster).standbyOf -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "mortise.name" .) | default dict -}}
+{{- if and $standby $count -}}
+{{-   if gt $count 1 -}}
+{{-     fail "cluster.standbyOf needs replicaCount 1. Remove it to grow a promoted standby" -}}
+{{-   end -}}
+{{-   if gt (int (dig "spec" "replicas" 0 $installed)) 1 -}}
+{{-     fail "cluster.standbyOf would stop members: first set replicaCount to 0, and delete their volumes" -}}
+{{-   end -}}
+{{-   if not .Values.auth.existingSecret -}}
+{{-     fail "a standby needs auth.existingSecret with the password of the other site, whose users it has" -}}
+{{-   end -}}
+{{- end -}}
 {{- if eq $count 1 -}}
 {{-   if include "mortise.brokers" . -}}
 {{-     fail "brokers need a cluster: replicaCount 3 or 5" -}}
@@ -57,11 +70,10 @@ SPDX-License-Identifier: Apache-2.0
 {{-   if (default dict .Values.journal).groups -}}
 {{-     fail "journal.groups need a cluster: replicaCount 3 or 5" -}}
 {{-   end -}}
-{{-   if (default dict .Values.cluster).maintenance -}}
+{{-   if and (default dict .Values.cluster).maintenance (not $standby) -}}
 {{-     fail "cluster.maintenance needs replicaCount 3 or 5" -}}
 {{-   end -}}
-{{-   $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "mortise.name" .) | default dict -}}
-{{-   if contains "/etc/mortise-cluster/cluster.key" (toJson $installed.spec) -}}
+{{-   if and (contains "/etc/mortise-cluster/cluster.key" (toJson $installed.spec)) (not $standby) -}}
 {{-     fail "replicaCount cannot go from a cluster to 1, because a member does not start alone. Follow 'Shrink' in docs/administration/kubernetes.md" -}}
 {{-   end -}}
 {{- end -}}

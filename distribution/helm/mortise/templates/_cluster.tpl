@@ -7,7 +7,7 @@ The values of `cluster` as YAML, or nothing for a single node. The defaults are 
 takes those of the installed chart, which may have none.
 */ -}}
 {{- define "mortise.cluster" -}}
-{{- if gt (int .Values.replicaCount) 1 -}}
+{{- if or (gt (int .Values.replicaCount) 1) (and (int .Values.replicaCount) (default dict .Values.cluster).standbyOf) -}}
 {{-   $defaults := dict "port" 9100 "antiAffinity" "required" "topologyKey" "kubernetes.io/hostname" -}}
 {{-   toYaml (mergeOverwrite $defaults (default dict .Values.cluster)) -}}
 {{- end -}}
@@ -19,10 +19,12 @@ resolves while DNS still has no address for the pod, or the previous one.
 */ -}}
 {{- define "mortise.peers" -}}
 {{- $name := include "mortise.workload" . -}}
-{{- $port := int (include "mortise.cluster" . | fromYaml).port -}}
-{{- $peers := list -}}
+{{- $cluster := include "mortise.cluster" . | fromYaml -}}
+{{- $port := int $cluster.port -}}
+{{- $first := mul 10 (int $cluster.site) -}}
+{{- $peers := $cluster.standbyOf | default list -}}
 {{- range $id := until (int .Values.replicaCount) -}}
-{{-   $peers = append $peers (printf "%d@%s-%d.%s.%s.svc.%s:%d" $id $name $id (include "mortise.headless" $) $.Release.Namespace $.Values.clusterDomain $port) -}}
+{{-   $peers = append $peers (printf "%d@%s-%d.%s.%s.svc.%s:%d" (add $first $id) $name $id (include "mortise.headless" $) $.Release.Namespace $.Values.clusterDomain $port) -}}
 {{- end -}}
 {{- toJson $peers -}}
 {{- end -}}

@@ -15,6 +15,7 @@ With these as `.Values` and the number as `.group`, the members' templates rende
 {{- $values := deepCopy .Values -}}
 {{- $journal := .Values.journal -}}
 {{- $_ := set $values "replicaCount" ($journal.replicaCount | default 3) -}}
+{{- $_ = set $values "cluster" (merge (dict "membersSite" .Values.cluster.site) (omit .Values.cluster "site")) -}}
 {{- $_ = set $values "resources" ($journal.resources | default .Values.resources) -}}
 {{- $_ = set $values "persistence" (merge (dict "enabled" true) (default dict $journal.persistence) (dict "size" "10Gi")) -}}
 {{- range $name, $it := $values.listeners -}}
@@ -41,5 +42,5 @@ cluster.meta of a journal node. It names all five members that a release can hav
 A new member can then become the active node at once, and a change of replicaCount restarts no group.
 */ -}}
 {{- define "mortise.journalMeta" -}}
-{{- include "mortise.peers" (dict "Release" .Release "Values" (merge (dict "replicaCount" 5) .Values)) -}}
+{{- include "mortise.peers" (dict "Release" .Release "Values" (merge (dict "replicaCount" 5 "cluster" (dict "site" .Values.cluster.membersSite)) .Values)) -}}
 {{- end -}}

@@ -101,8 +101,14 @@ spec:
         {{- end }}
         - {name: MORTISE_CLUSTER__PEERS, value: {{ include "mortise.peers" . | quote }}}
         - {name: MORTISE_CLUSTER__KEY, value: /etc/mortise-cluster/cluster.key}
-        - name: MORTISE_NODE_ID
+        {{- if $cluster.standbyOf }}
+        - {name: MORTISE_ROLES, value: "[standby]"}
+        {{- end }}
+        - name: {{ if $cluster.site }}POD_INDEX{{ else }}MORTISE_NODE_ID{{ end }}
           valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
+        {{- with $cluster.site }}
+        - {name: MORTISE_NODE_ID, value: "{{ int . }}$(POD_INDEX)"}
+        {{- end }}
         {{- end }}
         {{- with .Values.extraEnv }}
         {{- toYaml . | nindent 8 }}

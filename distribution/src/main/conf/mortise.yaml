@@ -15,7 +15,8 @@
 # nodeId: 0
 
 # The roles of this node. All three; broker (see docs/broker-nodes.md), connectors (see
-# docs/connectors/nodes.md) or both; or only journal (see docs/administration/journal-groups.md).
+# docs/connectors/nodes.md) or both; only journal (see docs/administration/journal-groups.md); or only
+# standby (see docs/administration/disaster-recovery.md).
 # roles: [meta, journal, broker]
 
 # The number of threads that serve the connections of each protocol plugin. The default is half of the cores,

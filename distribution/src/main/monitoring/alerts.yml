@@ -13,19 +13,26 @@ groups:
           summary: "{{ $labels.instance }} is not responding to scrapes"
           description: The broker is down, its admin port is unreachable, or the login is refused. The Prometheus targets page shows the cause.
       - alert: MortiseNotReady
-        expr: mortise_broker_ready == 0
+        expr: mortise_broker_ready == 0 unless on (instance) mortise_cluster_role{role="standby"} == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is running but not ready"
           description: Run mortise status to see what the broker is waiting for.
       - alert: MortiseAlarm
-        expr: mortise_broker_alarms{alarm!~"source-incomplete|group-unavailable|group-full"} > 0
+        expr: mortise_broker_alarms{alarm!~"source-incomplete|group-unavailable|group-full|standby-behind"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has raised the alarm {{ $labels.alarm }}"
           description: Run mortise status to see the cause and what to do.
+      - alert: MortiseStandbyBehind
+        expr: mortise_broker_alarms{alarm="standby-behind"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports a standby that is down, behind or cannot be promoted"
+          description: The loss of the site would lose more than a few seconds. Run mortise cluster status to see the lag and the cause.
       - alert: MortiseRestarting
         expr: resets(mortise_process_uptime_seconds[30m]) >= 3
         labels: {severity: warning}

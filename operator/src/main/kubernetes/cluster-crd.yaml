@@ -37,7 +37,7 @@ spec:
               required: [image]
               properties:
                 replicaCount:
-                  description: The number of members, 3 or 5. 0 stops all pods and keeps their data.
+                  description: The number of members, 3 or 5, or 1 for a standby. 0 stops all pods and keeps their data.
                   type: integer
                   format: int32
                   default: 3
@@ -69,6 +69,17 @@ spec:
                       enum: [required, preferred]
                       default: required
                     topologyKey: {type: string, minLength: 1, default: kubernetes.io/hostname}
+                    site:
+                      description: The node ids begin at ten times this number, which must differ between sites. It cannot change.
+                      type: integer
+                      minimum: 0
+                      maximum: 9
+                      default: 0
+                    standbyOf:
+                      description: Makes the only pod a standby of these members of another site, given as id@host:port.
+                      type: array
+                      items: {type: string, pattern: '^[0-9]+@[^"\\]+:[0-9]+$'}
+                      default: []
                     maintenance:
                       description: Stops the service. The members mount their volumes and run no broker, for a recovery or a restore.
                       type: boolean

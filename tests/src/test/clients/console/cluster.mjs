@@ -32,6 +32,15 @@ export async function aClusterInSync(active) {
   await accessible();
 }
 
+export async function seeStandby(id) {
+  await open("nodes");
+  await see(/^standby$/, row(`node ${id}`));
+  await see(/^\d\.\d s$/, row(`node ${id}`));
+  await see(/^yes$/, row(`node ${id}`));
+  await accessible();
+  await screenshot("standby");
+}
+
 export async function aBrokerNode() {
   await open("nodes");
   await see(/^ready$/, row("broker 1000"));

@@ -167,6 +167,17 @@ tests:
             exp_annotations:
               summary: node1 has raised the alarm clock-skew
               description: Run mortise status to see the cause and what to do.
+  # A standby is never ready, and its alarm has an alert of its own.
+  - interval: 1m
+    input_series:
+      - {series: 'mortise_broker_ready{job="mortise", instance="node3"}', values: 0+0x10}
+      - {series: 'mortise_cluster_role{job="mortise", instance="node3", role="standby"}', values: 1+0x10}
+      - {series: 'mortise_broker_alarms{job="mortise", instance="node3", alarm="standby-behind"}', values: 1+0x10}
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="MortiseStandbyBehind", severity="critical"}', value: 1}
   # Each alarm of a journal group raises its own alert, and not also MortiseAlarm.
   - interval: 1m
     input_series:

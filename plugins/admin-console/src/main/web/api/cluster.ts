@@ -49,10 +49,22 @@ export interface JournalGroup {
   members: { id: number; inSync: boolean | null }[];
 }
 
+/** The lag is null while it is unknown, and `promotable` while the node is unreachable. */
+export interface Standby {
+  id: number;
+  address: string;
+  role: "standby" | "opening" | "copying" | "unreachable";
+  version: string | null;
+  lagSeconds: number | null;
+  inSync: boolean;
+  promotable: boolean | null;
+}
+
 export interface Replication {
   active: number;
   term: number;
   members: Member[];
+  standbys?: Standby[];
   brokers?: BrokerNode[];
   groups?: JournalGroup[];
   warnings: string[];

@@ -9,6 +9,7 @@ import {
   type JournalGroup,
   type Member,
   type Replication,
+  type Standby,
   useCluster,
 } from "../api/cluster";
 import { type Loaded, pause, REFRESH_MILLIS, useTask } from "../api/hooks";
@@ -23,7 +24,14 @@ import { ConnectorPool } from "./ConnectorPool";
 import { groupTone, Layers } from "./Layers";
 import { ObjectStore, SingleNode } from "./NodeDetails";
 
-const TONES = { active: "good", passive: "good", opening: "warning", copying: "warning", unreachable: "bad" } as const;
+const TONES = {
+  active: "good",
+  passive: "good",
+  standby: "good",
+  opening: "warning",
+  copying: "warning",
+  unreachable: "bad",
+} as const;
 
 function confirmRemoval({ id, address, role }: Member) {
   confirm(
@@ -37,6 +45,30 @@ function confirmRemoval({ id, address, role }: Member) {
       const { removed } = await change<{ removed: boolean }>("DELETE", path`/cluster/members/${id}`);
       return removed ? `Removed node ${id}` : `Node ${id} is leaving`;
     },
+  );
+}
+
+function Standbys({ nodes }: { nodes: Standby[] }) {
+  const lag = ({ lagSeconds, inSync }: Standby) => (
+    <Badge tone={inSync ? "good" : "warning"}>{lagSeconds === null ? "unknown" : `${lagSeconds.toFixed(1)} s`}</Badge>
+  );
+  const promotable = ({ promotable }: Standby) => (promotable === null ? "unknown" : promotable ? "yes" : "no");
+  return (
+    <Card title="Standbys">
+      <LocalList
+        label="Standbys"
+        rows={nodes}
+        rowKey={(it) => it.address}
+        columns={[
+          ["Node", (it) => `node ${it.id}`],
+          ["Address", (it) => <Text value={it.address} />, "name mono minor"],
+          ["Role", (it) => <Badge tone={TONES[it.role]}>{it.role}</Badge>],
+          ["Lag", lag, "number"],
+          ["Can be promoted", (it) => <Badge tone={it.promotable ? "good" : "bad"}>{promotable(it)}</Badge>],
+          ["Version", (it) => <Text value={it.version ?? "–"} />, "minor"],
+        ]}
+      />
+    </Card>
   );
 }
 
@@ -87,7 +119,7 @@ function JournalGroups({ groups }: { groups: JournalGroup[] }) {
 }
 
 function Members(props: Replication & { removable?: boolean }) {
-  const { active, term, members, brokers = [], groups = [], warnings, removable = false } = props;
+  const { active, term, members, standbys = [], brokers = [], groups = [], warnings, removable = false } = props;
   const newest = members.find((it) => it.id === active)?.commitIndex ?? -1;
   const lag = ({ commitIndex }: Member) =>
     commitIndex < 0 || newest < 0 ? "–" : count(Math.max(0, newest - commitIndex));
@@ -132,6 +164,7 @@ function Members(props: Replication & { removable?: boolean }) {
           ]}
         />
       </Card>
+      {standbys.length > 0 && <Standbys nodes={standbys} />}
       {brokers.length > 0 && <BrokerNodes nodes={brokers} />}
       {groups.length > 0 && <JournalGroups groups={groups} />}
       <Card title="Warnings">

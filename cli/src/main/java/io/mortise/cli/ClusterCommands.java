@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             ClusterStatusCommand.class,
             ClusterRemoveCommand.class,
+            ClusterPromoteCommand.class,
             ClusterCommands.Recover.class,
             ClusterKeyCommand.class,
             LocalClusterCommand.class
@@ -37,6 +38,13 @@ final class ClusterCommands {
                         "Recovers. Without it, prints the term and index by which to choose among"
                                 + " the surviving nodes, and exits with 1.")
         private boolean force;
+
+        @Option(
+                names = "--drill",
+                description =
+                        "Recovers a copy of a standby's data while its cluster runs. The result"
+                                + " runs no connector, and does not write to the object store.")
+        private boolean drill;
 
         @Mixin private LauncherCommand.Directories directories = new LauncherCommand.Directories();
     }

@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** {@code mortise cluster remove}. */
 @Command(
@@ -147,10 +148,9 @@ final class ClusterRemoveCommand extends BrokerCommand {
 
     private static boolean isListed(ControlClient broker, int id) {
         try {
-            return broker.get("/cluster")
-                    .path("replication")
-                    .path("members")
-                    .valueStream()
+            JsonNode status = broker.get("/cluster").path("replication");
+            return Stream.of("members", "standbys")
+                    .flatMap(it -> status.path(it).valueStream())
                     .anyMatch(it -> it.path("id").asInt() == id);
         } catch (CommandFailure reopening) {
             return true;

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** {@code mortise cluster status}. */
@@ -27,7 +29,7 @@ final class ClusterStatusCommand extends BrokerCommand {
             description =
                     "Waits until all nodes vote, are in sync and have loaded their state, so that"
                         + " one may be stopped (default: 300 s). Exit code 1: they are not in sync"
-                        + " by then.")
+                        + " by then. On a standby, it waits for that node alone.")
     private @Nullable Integer waitSeconds;
 
     @Option(names = "--format", paramLabel = "FORMAT", description = "text (default) or json.")
@@ -38,13 +40,13 @@ final class ClusterStatusCommand extends BrokerCommand {
         if (!format.equals("text") && !format.equals("json")) {
             throw CommandFailure.misused("--format must be text or json");
         }
-        JsonNode status =
+        JsonNode cluster =
                 poll(
-                                broker,
-                                "/cluster",
-                                waitSeconds,
-                                it -> !it.has("replication") || isPrepared(it.path("replication")))
-                        .path("replication");
+                        broker,
+                        "/cluster",
+                        waitSeconds,
+                        it -> !it.has("replication") || isPrepared(it));
+        JsonNode status = cluster.path("replication");
         if (status.isMissingNode()) {
             throw CommandFailure.refused(
                     "this broker is a single node: its mortise.yaml has no section 'cluster'");
@@ -58,23 +60,34 @@ final class ClusterStatusCommand extends BrokerCommand {
         if (status.path("active").asInt() < 0) {
             throw CommandFailure.refused("no node is active");
         }
-        if (waitSeconds != null && !isInSync(status)) {
+        if (waitSeconds != null && !isInSync(cluster)) {
             throw CommandFailure.refused("not all nodes are in sync");
         }
     }
 
-    private static boolean isPrepared(JsonNode status) {
-        return isInSync(status)
-                && status.path("members")
-                        .valueStream()
-                        .noneMatch(it -> text(it, "standby").equals("loading"));
+    private static boolean isPrepared(JsonNode cluster) {
+        return isInSync(cluster)
+                && (asStandby(cluster).isPresent()
+                        || cluster.at("/replication/members")
+                                .valueStream()
+                                .noneMatch(it -> text(it, "standby").equals("loading")));
     }
 
-    private static boolean isInSync(JsonNode status) {
-        return status.path("active").asInt() >= 0
-                && status.path("members")
+    private static boolean isInSync(JsonNode cluster) {
+        boolean ofMembers =
+                cluster.at("/replication/members")
                         .valueStream()
                         .allMatch(it -> it.path("inSync").asBoolean() && isVoter(it));
+        return cluster.at("/replication/active").asInt() >= 0
+                && asStandby(cluster).map(it -> it.path("inSync").asBoolean()).orElse(ofMembers);
+    }
+
+    /** Returns the status of the answering node if that is a standby. */
+    private static Optional<JsonNode> asStandby(JsonNode cluster) {
+        return cluster.at("/replication/standbys")
+                .valueStream()
+                .filter(it -> it.path("id").equals(cluster.at("/node/id")))
+                .findFirst();
     }
 
     private static boolean isVoter(JsonNode member) {
@@ -97,6 +110,7 @@ final class ClusterStatusCommand extends BrokerCommand {
                     text(member, "standby"));
         }
         table.print(out());
+        printStandbys(status.path("standbys"));
         printBrokerNodes(status.path("brokers"));
         printGroups(status.path("groups"));
         out().printf(
@@ -113,6 +127,28 @@ final class ClusterStatusCommand extends BrokerCommand {
         }
         status.path("warnings").forEach(it -> out().println("warning: " + it.asText()));
         out().flush();
+    }
+
+    private void printStandbys(JsonNode nodes) {
+        if (nodes.isEmpty()) {
+            return;
+        }
+        var table = new Table("STANDBY NODE", "ADDRESS", "ROLE", "LAG", "VERSION", "PROMOTABLE");
+        for (JsonNode node : nodes) {
+            JsonNode promotable = node.path("promotable");
+            table.row(
+                    text(node, "id"),
+                    text(node, "address"),
+                    text(node, "role"),
+                    node.hasNonNull("lagSeconds")
+                            ? String.format(
+                                    Locale.ROOT, "%.1f s", node.path("lagSeconds").asDouble())
+                            : "unknown",
+                    text(node, "version"),
+                    promotable.isNull() ? "unknown" : promotable.asBoolean() ? "yes" : "no");
+        }
+        out().println();
+        table.print(out());
     }
 
     private void printGroups(JsonNode groups) {

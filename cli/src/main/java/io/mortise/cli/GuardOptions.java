@@ -121,7 +121,8 @@ final class GuardOptions {
         return report(command, request(command, broker, method, path, request));
     }
 
-    private static JsonNode request(
+    /** Sends a request, and adds the options of the command to a refusal of the guard. */
+    static JsonNode request(
             BrokerCommand command,
             ControlClient broker,
             String method,

@@ -86,7 +86,14 @@ final class LocalClusterCommand implements Callable<Integer> {
                             + " 0).")
     private int connectors;
 
-    /** The journal nodes that are not started again. */
+    @Option(
+            names = "--standby",
+            paramLabel = "N",
+            description =
+                    "Adds standbys. Once all three members are down, they stay down (default: 0).")
+    private int standbys;
+
+    /** The nodes that are not started again. */
     private final Set<LocalNode> retired = new HashSet<>();
 
     /** When each node that has ended is started again, by node id. */
@@ -113,9 +120,14 @@ final class LocalClusterCommand implements Callable<Integer> {
             throw CommandFailure.misused(
                     "--connectors needs a number from 0 to " + LocalNode.MAX_CONNECTOR_NODES);
         }
+        if (standbys < 0 || standbys > LocalNode.MAX_STANDBYS) {
+            throw CommandFailure.misused(
+                    "--standby needs a number from 0 to " + LocalNode.MAX_STANDBYS);
+        }
         int lastPort =
                 65_536
-                        - (LocalNode.ids(brokers, groups, connectors).max().orElseThrow() + 1)
+                        - (LocalNode.ids(brokers, groups, connectors, standbys).max().orElseThrow()
+                                        + 1)
                                 * LocalNode.PORTS_PER_NODE;
         if (firstPort < 1 || firstPort > lastPort) {
             throw CommandFailure.misused("--port needs a number from 1 to " + lastPort);
@@ -128,7 +140,7 @@ final class LocalClusterCommand implements Callable<Integer> {
                         .toAbsolutePath()
                         .normalize();
         List<LocalNode> nodes =
-                LocalNode.ids(brokers, groups, connectors)
+                LocalNode.ids(brokers, groups, connectors, standbys)
                         .mapToObj(id -> new LocalNode(id, folder, firstPort))
                         .toList();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(nodes), "mortise-stop"));
@@ -175,32 +187,60 @@ final class LocalClusterCommand implements Callable<Integer> {
     private void supervise(List<LocalNode> nodes) throws IOException, InterruptedException {
         long reportedPid = -1;
         while (!isStopping()) {
+            retireLostSite(nodes);
             for (LocalNode node : nodes) {
                 Process process = node.process();
                 if (process == null) {
                     return;
                 } else if (!process.isAlive()) {
                     restartLater(node, process.exitValue());
-                } else if (node.isMember()
+                } else if ((node.isMember() || node.isStandby())
                         && process.pid() != reportedPid
-                        && node.serves(
-                                reportedPid >= 0
-                                        ? 0
-                                        : groups - Math.ceilDiv(retired.size(), LocalNode.NODES))
-                        && (reportedPid >= 0
-                                || nodes.stream()
-                                        .filter(LocalNode::holdsLease)
-                                        .allMatch(it -> it.serves(0)))) {
+                        && node.serves(reportedPid >= 0 ? 0 : groups - retiredGroups())
+                        && (reportedPid >= 0 || nodes.stream().allMatch(this::hasStarted))) {
                     if (reportedPid < 0) {
                         printGuide(nodes);
                     }
                     reportedPid = process.pid();
                     print(
                             "Node %d is active. Kill it: kill -9 %d"
-                                    .formatted(node.id(), reportedPid));
+                                    .formatted(node.nodeId(), reportedPid));
                 }
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private int retiredGroups() {
+        return (int)
+                Math.ceilDiv(
+                        retired.stream().filter(LocalNode::isJournalNode).count(), LocalNode.NODES);
+    }
+
+    /** Returns false while the guide must wait for a node. The first site may be gone. */
+    private boolean hasStarted(LocalNode node) {
+        if (node.isStandby()) {
+            return retired.contains(node) || node.hasCaughtUp();
+        }
+        return !node.holdsLease()
+                || retired.stream().anyMatch(LocalNode::isMember)
+                || node.serves(0);
+    }
+
+    /** Leaves the members down if all have been killed, so that a standby can be promoted. */
+    private void retireLostSite(List<LocalNode> nodes) {
+        List<LocalNode> members = nodes.subList(0, LocalNode.NODES);
+        if (standbys > 0
+                && !isStopping()
+                && members.stream()
+                        .map(LocalNode::process)
+                        .allMatch(
+                                it ->
+                                        it != null
+                                                && !it.isAlive()
+                                                && !REFUSED.contains(it.exitValue()))
+                && retired.addAll(members)) {
+            print("All members are down, and stay down.");
         }
     }
 
@@ -215,9 +255,13 @@ final class LocalClusterCommand implements Callable<Integer> {
                             .filter(it -> it.startsWith("mortise: "))
                             .findFirst()
                             .orElse("see " + node.log());
-            if (node.isJournalNode() && cause.contains("was removed")) {
+            boolean removed =
+                    (node.isJournalNode() || node.isStandby()) && cause.contains("was removed");
+            if (removed || cause.contains("was promoted")) {
                 retired.add(node);
-                print("Node %s was removed, and stays stopped.".formatted(node.name()));
+                print(
+                        "Node %s was %s, and stays stopped."
+                                .formatted(node.name(), removed ? "removed" : "superseded"));
                 return;
             }
             throw CommandFailure.refused(
@@ -238,18 +282,19 @@ final class LocalClusterCommand implements Callable<Integer> {
 
     private void printGuide(List<LocalNode> nodes) {
         var table = new Table("NODE", "KAFKA", "MQTT", "AMQP", "ROCKETMQ", "CONSOLE", "LOG");
-        for (LocalNode node : nodes.subList(0, LocalNode.NODES + brokers)) {
-            table.row(
-                    node.name(),
-                    node.port("kafka"),
-                    node.port("mqtt"),
-                    node.port("amqp"),
-                    node.port("rocketmq"),
-                    node.port("admin"),
-                    node.log());
-        }
-        for (LocalNode node : nodes.subList(nodes.size() - connectors, nodes.size())) {
-            table.row(node.name(), "-", "-", "-", "-", node.port("admin"), node.log());
+        for (LocalNode node : nodes) {
+            if (node.isConnectorNode()) {
+                table.row(node.name(), "-", "-", "-", "-", node.port("admin"), node.log());
+            } else if (!node.isJournalNode()) {
+                table.row(
+                        node.name(),
+                        node.port("kafka"),
+                        node.port("mqtt"),
+                        node.port("amqp"),
+                        node.port("rocketmq"),
+                        node.port("admin"),
+                        node.log());
+            }
         }
         print("");
         table.print(out());
@@ -276,7 +321,29 @@ final class LocalClusterCommand implements Callable<Integer> {
                                 brokers == 0
                                         ? "all three addresses"
                                         : "the addresses of all broker nodes",
-                                connectors == 0 ? "Every node" : "Every node with a Kafka port"));
+                                (connectors == 0 ? "Every node" : "Every node with a Kafka port")
+                                        + (standbys == 0 ? "" : ", except a standby,")));
+        if (standbys > 0) {
+            LocalNode standby = nodes.get(nodes.size() - standbys);
+            print(
+                    """
+                    Lose all members, promote the standby, and read the message there:
+                      kill -9 %s
+                      mortise cluster promote --force --data '%s'
+                      kcat -C -b 127.0.0.1:%d -t demo -e
+                    """
+                            .formatted(
+                                    nodes.stream()
+                                            .filter(LocalNode::isMember)
+                                            .map(
+                                                    it ->
+                                                            Long.toString(
+                                                                    requireNonNull(it.process())
+                                                                            .pid()))
+                                            .collect(Collectors.joining(" ")),
+                                    standby.data(),
+                                    standby.port("kafka")));
+        }
         if (connectors > 0) {
             print(
                     """

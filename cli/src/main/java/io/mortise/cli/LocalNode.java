@@ -22,6 +22,7 @@ final class LocalNode {
     static final int MAX_BROKERS = 20;
     static final int MAX_GROUPS = 4;
     static final int MAX_CONNECTOR_NODES = 20;
+    static final int MAX_STANDBYS = 2;
     static final int PORTS_PER_NODE = 20;
 
     /** Journal nodes follow all possible broker nodes, so that their ports never change. */
@@ -29,6 +30,8 @@ final class LocalNode {
 
     /** For the same reason, connector nodes follow all possible journal nodes. */
     static final int FIRST_CONNECTOR_ID = FIRST_JOURNAL_ID + MAX_GROUPS * NODES;
+
+    private static final int FIRST_STANDBY_ID = FIRST_CONNECTOR_ID + MAX_CONNECTOR_NODES;
 
     /**
      * The listeners in the order of their ports. NATS has one before its plugin is installed,
@@ -75,11 +78,15 @@ final class LocalNode {
     }
 
     boolean isJournalNode() {
-        return id >= FIRST_JOURNAL_ID && !isConnectorNode();
+        return id >= FIRST_JOURNAL_ID && id < FIRST_CONNECTOR_ID;
     }
 
     boolean isConnectorNode() {
-        return id >= FIRST_CONNECTOR_ID;
+        return id >= FIRST_CONNECTOR_ID && !isStandby();
+    }
+
+    boolean isStandby() {
+        return id >= FIRST_STANDBY_ID;
     }
 
     /** Returns true for a broker node or a connector node, which stores nothing. */
@@ -87,12 +94,16 @@ final class LocalNode {
         return isBrokerNode() || isConnectorNode();
     }
 
-    /** Returns the ids of the members, and of the broker, journal and connector nodes. */
-    static IntStream ids(int brokers, int groups, int connectors) {
+    /**
+     * Returns the ids of the members, of the broker, journal and connector nodes, and of the
+     * standbys.
+     */
+    static IntStream ids(int brokers, int groups, int connectors, int standbys) {
         return Stream.of(
                         IntStream.range(0, NODES + brokers),
                         IntStream.range(FIRST_JOURNAL_ID, FIRST_JOURNAL_ID + groups * NODES),
-                        IntStream.range(FIRST_CONNECTOR_ID, FIRST_CONNECTOR_ID + connectors))
+                        IntStream.range(FIRST_CONNECTOR_ID, FIRST_CONNECTOR_ID + connectors),
+                        IntStream.range(FIRST_STANDBY_ID, FIRST_STANDBY_ID + standbys))
                 .flatMapToInt(it -> it);
     }
 
@@ -100,8 +111,11 @@ final class LocalNode {
         return 1 + (id - FIRST_JOURNAL_ID) / NODES;
     }
 
-    /** Returns the id of a member or a journal node in its Raft group. */
-    private int nodeId() {
+    /** Returns the id of a member, a standby or a journal node in its Raft group. */
+    int nodeId() {
+        if (isStandby()) {
+            return NODES + id - FIRST_STANDBY_ID;
+        }
         return isMember() ? id : (id - FIRST_JOURNAL_ID) % NODES;
     }
 
@@ -109,6 +123,9 @@ final class LocalNode {
     String name() {
         if (isJournalNode()) {
             return "journal" + group() + "-" + nodeId();
+        }
+        if (isStandby()) {
+            return "standby" + nodeId();
         }
         if (isConnectorNode()) {
             return "connectors" + (id - FIRST_CONNECTOR_ID);
@@ -187,14 +204,7 @@ final class LocalNode {
                                     nodeId(), group(), peers(id - nodeId()), peers, port("admin")));
             return;
         }
-        String role = isConnectorNode() ? "connectors" : "broker";
-        var text =
-                new StringBuilder(
-                        (isMember()
-                                        ? "nodeId: " + id + "\ncluster:\n  peers: ["
-                                        : "roles: [" + role + "]\ncluster:\n  meta: [")
-                                + peers
-                                + "]\nlisteners:\n");
+        var text = new StringBuilder(clusterSettings(peers)).append("listeners:\n");
         for (String listener : isConnectorNode() ? List.of("admin") : LISTENERS) {
             text.append("  ")
                     .append(listener)
@@ -211,6 +221,21 @@ final class LocalNode {
                             .formatted(store.toString().replace("'", "''")));
         }
         Files.writeString(file, text);
+    }
+
+    private String clusterSettings(String members) {
+        if (isStandby()) {
+            return "roles: [standby]\nnodeId: %d\ncluster:\n  peers: [%s, %d@127.0.0.1:%d]\n"
+                    .formatted(
+                            nodeId(),
+                            members,
+                            nodeId(),
+                            firstPort + id * PORTS_PER_NODE + RAFT_OFFSET);
+        }
+        return isMember()
+                ? "nodeId: %d\ncluster:\n  peers: [%s]\n".formatted(id, members)
+                : "roles: [%s]\ncluster:\n  meta: [%s]\n"
+                        .formatted(isConnectorNode() ? "connectors" : "broker", members);
     }
 
     /** Starts the node with the launcher of the distribution in {@code home}. */
@@ -241,20 +266,37 @@ final class LocalNode {
     }
 
     /**
-     * Returns true if the node is ready and, if it is a member, active with this many ready groups.
+     * Returns true if the node is ready and, if it stores data, active with this many ready groups.
      */
     boolean serves(int groups) {
         try {
             var control = new ControlClient(data(), null);
-            return (!isMember() || isActive(control.get("/cluster").path("replication"), groups))
+            return (holdsLease() || isActive(control.get("/cluster").path("replication"), groups))
                     && control.get("/health").path("ready").asBoolean();
         } catch (CommandFailure down) {
             return false;
         }
     }
 
+    /** Returns true if this standby has caught up, or has been promoted. */
+    boolean hasCaughtUp() {
+        try {
+            return serves(0)
+                    || new ControlClient(data(), null)
+                            .get("/cluster")
+                            .at("/replication/standbys")
+                            .valueStream()
+                            .anyMatch(
+                                    it ->
+                                            it.path("id").asInt() == nodeId()
+                                                    && it.path("inSync").asBoolean());
+        } catch (CommandFailure down) {
+            return false;
+        }
+    }
+
     private boolean isActive(JsonNode status, int groups) {
-        return status.path("active").asInt(-1) == id
+        return status.path("active").asInt(-1) == nodeId()
                 && status.path("groups")
                                 .valueStream()
                                 .filter(it -> it.path("state").asText().equals("ready"))

@@ -21,6 +21,7 @@ import io.mortise.kernel.runtime.SoftHeapLimit;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,11 +50,12 @@ import java.util.stream.Stream;
  */
 public final class Main {
     private static final String USAGE =
-            "usage: start|train|check|recover [--force]|verify FILE|restore FILE [--conf DIR]"
-                    + " [--data DIR] [--plugins DIR]";
+            "usage: start|train|check|recover [--force|--drill]|verify FILE|restore FILE [--conf"
+                    + " DIR] [--data DIR] [--plugins DIR]";
     private static final List<String> WORDS =
             List.of("start", "train", "check", "role", "recover", "verify", "restore");
     private static final String REMOTE = "--remote";
+    private static final String DRILL = "--drill";
     private static final Map<String, String> CONFIRMATIONS =
             Map.of("recover", "--force", "restore", "--take-over");
     private static final List<String> OPTIONS = List.of("--conf", "--data", "--plugins");
@@ -87,7 +89,7 @@ public final class Main {
 
     /** Runs one command and returns its exit code. */
     static int run(String... given) {
-        String confirmation = given.length == 0 ? null : CONFIRMATIONS.get(given[0]);
+        String confirmation = confirmation(List.of(given));
         String[] arguments =
                 Stream.of(given).filter(it -> !it.equals(confirmation)).toArray(String[]::new);
         boolean confirmed = arguments.length < given.length;
@@ -119,7 +121,10 @@ public final class Main {
             return switch (word) {
                 case "check" -> check(directories);
                 case "role" -> printRole(conf(directories));
-                case "recover" -> recover(directories, confirmed);
+                case "recover" ->
+                        DRILL.equals(confirmation)
+                                ? recoverForDrill(directories)
+                                : recover(directories, confirmed);
                 case "verify" ->
                         remote
                                 ? reportRemote(
@@ -144,6 +149,16 @@ public final class Main {
             // If this escaped, the threads of libraries could keep the process alive.
             return failed(1, describe(unexpected));
         }
+    }
+
+    /** Returns the option without a value that a command may have, or null. */
+    private static @Nullable String confirmation(List<String> words) {
+        if (words.isEmpty()) {
+            return null;
+        }
+        return words.getFirst().equals("recover") && words.contains(DRILL)
+                ? DRILL
+                : CONFIRMATIONS.get(words.getFirst());
     }
 
     /** Returns the message of a failure, and logs its stack trace if it may be a bug. */
@@ -273,6 +288,16 @@ public final class Main {
         System.out.println(
                 "Start this node and empty other nodes to found a new cluster, or remove the"
                         + " section 'cluster' to serve alone.");
+        return 0;
+    }
+
+    private static int recoverForDrill(Map<String, Path> directories)
+            throws IOException, InterruptedException, ConfigException {
+        String log = builder(directories).recoverForDrill();
+        System.out.println(data(directories) + " is now a single node's: " + log + ".");
+        System.out.println(
+                "Start it without roles and the section 'cluster'. Its connectors are paused, and"
+                        + " it does not write to the object store.");
         return 0;
     }
 

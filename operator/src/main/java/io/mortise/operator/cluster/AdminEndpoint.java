@@ -52,9 +52,9 @@ final class AdminEndpoint {
         }
     }
 
-    /** Returns the members as this node sees them. */
-    Roster roster() throws IOException {
-        return Roster.of(send("GET", "/cluster", 10).path("replication"));
+    /** Returns the members as this node sees them, given the node id of the first pod. */
+    Roster roster(int firstId) throws IOException {
+        return Roster.of(send("GET", "/cluster", 10).path("replication"), firstId);
     }
 
     /** Begins the removal of a member. The node waits up to 20 s for its end before it answers. */

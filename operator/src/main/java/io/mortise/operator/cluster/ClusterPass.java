@@ -98,6 +98,11 @@ final class ClusterPass {
         FixedField.check(spec, members.annotations());
         checkDroppedFields(spec);
         secrets.check(spec, members.template());
+        if (spec.runsStandby() && members().replicas() > spec.replicaCount()) {
+            throw new InvalidField(
+                    "spec.cluster.standbyOf",
+                    "would stop members. First set replicaCount to 0, and delete their volumes");
+        }
         var groups = new JournalGroups(client, resource, spec, owned, members);
 
         var planner =
@@ -106,7 +111,7 @@ final class ClusterPass {
                         revision(spec, Role.MEMBER),
                         spec.cluster().maintenance(),
                         members());
-        Step step = planner.next();
+        Step step = spec.runsStandby() ? planner.nextForStandby() : planner.next();
         int replicas = step instanceof Step.Scale scale ? scale.replicas() : members().replicas();
         var renderer = new ClusterObjects(names, spec, owned.owner());
         List<HasMetadata> objects =

@@ -80,7 +80,8 @@ public final class ClusterReconciler implements Reconciler<MortiseCluster> {
             MortiseCluster resource, ClusterPass pass, boolean accepted, Step step) {
         long generation = resource.getMetadata().getGeneration();
         Observation seen = pass.members();
-        boolean available = seen.isAvailable();
+        boolean standby = step.equals(Step.Done.STANDBY);
+        boolean available = seen.isAvailable() && !standby;
         var conditions =
                 new Conditions(conditions(resource), generation, clock.instant())
                         .add(
@@ -95,7 +96,11 @@ public final class ClusterReconciler implements Reconciler<MortiseCluster> {
                                 available
                                         ? "The cluster serves clients"
                                         : "No member's pod is ready")
-                        .add(READY, step.equals(Step.Done.SERVING), step.reason(), step.message());
+                        .add(
+                                READY,
+                                standby || step.equals(Step.Done.SERVING),
+                                step.reason(),
+                                step.message());
         return new ClusterStatus(
                 generation,
                 conditions.toList(),

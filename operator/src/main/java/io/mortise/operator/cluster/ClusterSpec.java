@@ -69,7 +69,12 @@ record ClusterSpec(
             int port,
             String antiAffinity,
             String topologyKey,
-            boolean maintenance) {}
+            int site,
+            List<String> standbyOf,
+            boolean maintenance) {
+        /** The node id of a member's pod is its ordinal plus this many for each site. */
+        static final int IDS_PER_SITE = 10;
+    }
 
     record Brokers(int replicaCount, @Nullable ResourceRequirements resources) {}
 
@@ -133,6 +138,10 @@ record ClusterSpec(
             throw new InvalidField(
                     field.toString(), "has the wrong type, or this operator does not know it");
         }
+    }
+
+    boolean runsStandby() {
+        return replicaCount > 0 && !cluster.standbyOf().isEmpty();
     }
 
     /**

@@ -15,6 +15,7 @@ enum FixedField {
             it -> Integer.toString(it.cluster().port()),
             "the members would lose each other"),
     DOMAIN("clusterDomain", ClusterSpec::clusterDomain, "the members would lose each other"),
+    SITE("cluster.site", it -> Integer.toString(it.cluster().site()), "it is part of the node ids"),
     USER("auth.user", it -> it.auth().user(), "the operator logs in as that user"),
     SIZE(
             "persistence.size",
@@ -58,7 +59,7 @@ enum FixedField {
         }
     }
 
-    private String annotation() {
+    String annotation() {
         return "mortise.io/" + path;
     }
 }

@@ -14,7 +14,7 @@ import java.util.Objects;
 /**
  * What Kubernetes knows of a member's pod.
  *
- * @param id the pod's ordinal, which is the node's id
+ * @param id the pod's ordinal, which is the node's id at the site 0
  * @param revision see {@link PodTemplate#revision}
  * @param antiAffinity the required rules, which also keep other pods off this pod's machine
  * @param schedulingProblem the scheduler's message if no machine fits the pod, otherwise null

@@ -63,7 +63,7 @@ final class Members {
         return switch (step) {
             case Step.Remove(int id) -> {
                 try {
-                    endpoint(requireNonNull(observation.roster()).active()).remove(id);
+                    endpoint(requireNonNull(observation.roster()).active()).remove(firstId() + id);
                     yield step;
                 } catch (IOException failure) {
                     yield new Step.Wait(
@@ -81,6 +81,11 @@ final class Members {
             }
             default -> pods.take(step);
         };
+    }
+
+    private int firstId() {
+        return ClusterSpec.Cluster.IDS_PER_SITE
+                * Integer.parseInt(annotations().getOrDefault(FixedField.SITE.annotation(), "0"));
     }
 
     private Observation observe() {
@@ -103,10 +108,10 @@ final class Members {
         IOException problem = new IOException("no member's pod is ready");
         for (int id : pods.ready()) {
             try {
-                Roster roster = endpoint(id).roster();
+                Roster roster = endpoint(id).roster(firstId());
                 int active = roster.active();
                 if (active != id && pods.has(active)) {
-                    roster = endpoint(active).roster();
+                    roster = endpoint(active).roster(firstId());
                 }
                 if (roster.active() == active
                         && pods.has(active)

@@ -47,6 +47,26 @@ record Planner(int wanted, String revision, boolean maintenance, Observation see
         return step;
     }
 
+    /** Like {@link #next}, for a single pod that is a standby or has been promoted. */
+    Step nextForStandby() {
+        if (maintenance || seen.replicas() < wanted || !revision.equals(seen.revision())) {
+            return next();
+        }
+        MemberPod pod = seen.pods().get(0);
+        if (seen.roster() != null) {
+            return new Wait(
+                    "Promoted",
+                    "The standby serves alone. Remove cluster.standbyOf, and set replicaCount to"
+                            + " 3");
+        }
+        if (pod != null && !pod.revision().equals(revision) && pod.state() != State.TERMINATING) {
+            return new Replace(pod.id());
+        }
+        return seen.isAvailable()
+                ? Done.STANDBY
+                : new Wait("NotInSync", "Waiting for the standby to be in sync");
+    }
+
     private Step choose() {
         // Without a serving cluster there is no majority to protect, and a new one needs all nodes.
         if (seen.replicas() != wanted

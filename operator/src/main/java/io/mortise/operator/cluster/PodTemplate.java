@@ -20,11 +20,13 @@ import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
+import io.mortise.operator.cluster.ClusterSpec.Cluster;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Renders the pod of a member, or of a broker, connector or journal node. The chart's _pod.tpl
@@ -158,16 +160,22 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
             variables.add(variable("MORTISE_CLUSTER__PEERS", peers(role, members)));
         }
         variables.add(variable("MORTISE_CLUSTER__KEY", "/etc/mortise-cluster/cluster.key"));
+        if (spec.runsStandby()) {
+            variables.add(variable("MORTISE_ROLES", "[standby]"));
+        }
         if (role.isStateful()) {
             variables.add(
                     new EnvVarBuilder()
-                            .withName("MORTISE_NODE_ID")
+                            .withName(site(role) == 0 ? "MORTISE_NODE_ID" : "POD_INDEX")
                             .withNewValueFrom()
                             .withNewFieldRef()
                             .withFieldPath("metadata.labels['apps.kubernetes.io/pod-index']")
                             .endFieldRef()
                             .endValueFrom()
                             .build());
+        }
+        if (site(role) > 0) {
+            variables.add(variable("MORTISE_NODE_ID", site(role) + "$(POD_INDEX)"));
         }
         variables.addAll(spec.extraEnv());
         return variables;
@@ -178,23 +186,26 @@ record PodTemplate(Names names, ClusterSpec spec, Role role) {
         return own.isEmpty() ? spec.javaOptions() : own;
     }
 
-    /** Lists the first pods of a role's StatefulSet. */
+    private int site(Role of) {
+        return of == Role.MEMBER ? spec.cluster().site() : 0;
+    }
+
+    /** Lists the first pods of a role's StatefulSet, after the members that a standby follows. */
     private String peers(Role of, int count) {
         String domain = names.host(names.headless(of), spec);
-        return IntStream.range(0, count)
-                .mapToObj(
-                        id ->
-                                "\""
-                                        + id
-                                        + "@"
-                                        + names.workload(of)
-                                        + "-"
-                                        + id
-                                        + "."
-                                        + domain
-                                        + ":"
-                                        + spec.cluster().port()
-                                        + "\"")
+        Stream<String> own =
+                IntStream.range(0, count)
+                        .mapToObj(
+                                ordinal ->
+                                        "%d@%s-%d.%s:%d"
+                                                .formatted(
+                                                        site(of) * Cluster.IDS_PER_SITE + ordinal,
+                                                        names.workload(of),
+                                                        ordinal,
+                                                        domain,
+                                                        spec.cluster().port()));
+        return Stream.concat(spec.cluster().standbyOf().stream(), own)
+                .map(it -> '"' + it + '"')
                 .collect(Collectors.joining(",", "[", "]"));
     }
 

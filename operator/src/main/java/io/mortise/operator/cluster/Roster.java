@@ -10,7 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The members by id and the journal groups by number, as the active node sees them.
+ * The members by their pods' ordinals and the journal groups by number, as the active node sees
+ * them.
  *
  * @param loading the passive members that are loading their state, for five minutes at most
  */
@@ -30,14 +31,18 @@ record Roster(
         this(active, members, new TreeMap<>(), List.of());
     }
 
-    /** Reads {@code replication} of the response to {@code GET /api/v1/cluster}. */
-    static Roster of(JsonNode replication) {
+    /**
+     * Reads {@code replication} of the response to {@code GET /api/v1/cluster}.
+     *
+     * @param firstId the node id of the first pod
+     */
+    static Roster of(JsonNode replication, int firstId) {
         SortedMap<Integer, State> members = new TreeMap<>();
         for (JsonNode member : replication.path("members")) {
             String membership = member.path("membership").asText();
             boolean inSync = membership.equals("voter") && member.path("inSync").asBoolean();
             members.put(
-                    member.path("id").asInt(),
+                    member.path("id").asInt() - firstId,
                     membership.equals("leaving")
                             ? State.LEAVING
                             : inSync ? State.IN_SYNC : State.BEHIND);
@@ -51,9 +56,9 @@ record Roster(
                         .path("members")
                         .valueStream()
                         .filter(it -> it.path("standby").asText().equals("loading"))
-                        .map(it -> it.path("id").asInt())
+                        .map(it -> it.path("id").asInt() - firstId)
                         .toList();
-        return new Roster(replication.path("active").asInt(-1), members, groups, loading);
+        return new Roster(replication.path("active").asInt(-1) - firstId, members, groups, loading);
     }
 
     /** Returns the id of a member that is leaving, or -1. */

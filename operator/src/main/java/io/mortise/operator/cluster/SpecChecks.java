@@ -32,7 +32,7 @@ final class SpecChecks {
                 names.base()
                         + " must begin with a letter, and have no dot and at most 52 characters");
         refuseIf(
-                !List.of(0, 3, 5).contains(spec.replicaCount()),
+                !spec.runsStandby() && !List.of(0, 3, 5).contains(spec.replicaCount()),
                 "spec.replicaCount",
                 "is "
                         + spec.replicaCount()
@@ -42,12 +42,32 @@ final class SpecChecks {
                 "spec.extraEnv",
                 "move MORTISE_JAVA_OPTS to javaOptions, because the operator adds options of its"
                         + " own");
+        if (spec.runsStandby()) {
+            checkStandby(spec);
+        }
         checkConfig(spec.config());
         checkAdmin(spec);
         spec.listeners().forEach(SpecChecks::checkListener);
         checkPorts(spec);
         checkConnectors(spec);
         JournalChecks.check(names, spec);
+    }
+
+    private static void checkStandby(ClusterSpec spec) {
+        refuseIf(
+                spec.replicaCount() != 1
+                        || spec.brokers().replicaCount() + spec.connectors().replicaCount() > 0
+                        || !spec.journal().groups().isEmpty(),
+                "spec.cluster.standbyOf",
+                "needs replicaCount 1, and no other nodes. Remove it to grow a promoted standby");
+        refuseIf(
+                spec.cluster().existingSecret() == null,
+                "spec.cluster.existingSecret",
+                "is required for a standby: name a Secret with the other site's key");
+        refuseIf(
+                spec.auth().existingSecret() == null,
+                "spec.auth.existingSecret",
+                "is required for a standby: name a Secret with the other site's password");
     }
 
     private static void checkConnectors(ClusterSpec spec) {

@@ -53,6 +53,7 @@ sealed interface Step {
     /** The members are as the spec asks. */
     record Done(String state, String description) implements Step {
         static final Done SERVING = new Done("Ready", "All members are up to date and in sync");
+        static final Done STANDBY = new Done("Standby", "The standby is up to date and in sync");
         static final Done STOPPED = new Done("Stopped", "replicaCount is 0");
         static final Done MAINTENANCE = new Done("Maintenance", "The pods run no broker");
     }

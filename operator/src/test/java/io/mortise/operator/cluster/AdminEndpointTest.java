@@ -63,7 +63,7 @@ final class AdminEndpointTest {
 
     @Test
     void onlyAVoterIsInSync() throws Exception {
-        Roster roster = endpoint(pem, "right").roster();
+        Roster roster = endpoint(pem, "right").roster(0);
 
         assertThat(roster.active()).isEqualTo(1);
         assertThat(roster.members().values())
@@ -76,14 +76,14 @@ final class AdminEndpointTest {
 
     @Test
     void reportsRefusals() {
-        assertThatThrownBy(() -> endpoint(pem, "wrong").roster())
+        assertThatThrownBy(() -> endpoint(pem, "wrong").roster(0))
                 .isInstanceOf(AdminEndpoint.LoginRefused.class);
         assertThatThrownBy(() -> endpoint(pem, "right").remove(2)).hasMessage("no majority");
     }
 
     @Test
     void trustsNoOtherCertificate() {
-        assertThatThrownBy(() -> endpoint(ClusterKeyFile.generate(), "right").roster())
+        assertThatThrownBy(() -> endpoint(ClusterKeyFile.generate(), "right").roster(0))
                 .hasMessageContaining("not that of the listener's Secret");
     }
 

@@ -116,6 +116,20 @@ or get their pods back                 | 5 | RRR   | AIIBB | Scale[replicas=5]
         assertThat(step.message()).contains("node 3", "delete");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', Scaling",
+        "S, '', NotInSync",
+        "r, '', Updating",
+        "R, '', Standby",
+        "r, A, Promoted"
+    })
+    void aStandbyIsUpdatedUntilItIsPromoted(String pods, String roster, String reason) {
+        var planner = new Planner(1, WANTED, false, observe(pods, roster, WANTED, false));
+
+        assertThat(planner.nextForStandby().reason()).isEqualTo(reason);
+    }
+
     @Test
     void maintenanceNeedsNoMajority() {
         assertThat(new Planner(3, WANTED, true, observe("sst", "", WANTED, false)).next())

@@ -52,6 +52,10 @@ listeners: {admin: {port: 9101}}                                     | cluster.p
 {brokers: {replicaCount: 59}, connectors: {replicaCount: 2}}         | connectors.replicaCount
 {connectors: {existingSecret: s}, config: {connectors: {secretDirectories: [/run]}}} | config.connectors.secretDirectories
 journal: {groups: [1]}                                               | journal.groups
+cluster: {standbyOf: ['0@a:1']}                                      | cluster.standbyOf
+{replicaCount: 1, cluster: {standbyOf: ['0@a:1']}}                   | cluster.existingSecret
+{replicaCount: 1, cluster: {standbyOf: ['0@a:1'], existingSecret: k}} | auth.existingSecret
+cluster: {site: 1}                                                   | cluster.site
 cluster: {port: 9200}                                                | cluster.port
 clusterDomain: other.local                                           | clusterDomain
 auth: {user: root}                                                   | auth.user

@@ -58,8 +58,8 @@ public interface Administration {
     boolean authorized(byte[] token, Connection connection);
 
     /**
-     * Returns this node's role in its cluster: {@code opening}, {@code copying}, {@code passive} or
-     * {@code active}. Returns null on a single node.
+     * Returns this node's role in its cluster: {@code opening}, {@code copying}, {@code standby},
+     * {@code passive} or {@code active}. Returns null on a single node.
      */
     @Nullable String role();
 

@@ -94,6 +94,12 @@ public interface Broker {
     CompletionStage<ProducerIdBlock> allocateProducerIds();
 
     /**
+     * Returns the first producer id after the last restore or recovery, or 0 if there was none.
+     * Acknowledged records and epochs of the producers with lower ids may have been lost.
+     */
+    long firstIntactProducerId();
+
+    /**
      * Returns the directories in which this node's storage engines keep their logs, ordered by
      * engine name. Each engine has one or more directories. This method queries the file system and
      * may block, so it must not be called on an event loop.

@@ -213,6 +213,11 @@ public final class MemoryBroker implements ProtocolContextStub, BrokerStub, Mess
     }
 
     @Override
+    public long firstIntactProducerId() {
+        return 0;
+    }
+
+    @Override
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
         throw new UnsupportedOperationException("MemoryBroker does not allocate producer IDs");
     }

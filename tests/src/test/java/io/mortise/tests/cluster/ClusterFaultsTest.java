@@ -75,7 +75,14 @@ class ClusterFaultsTest {
         KILL_BROKER_NODES,
         SUSPEND_BROKER_NODES,
         ISOLATE_BROKER_NODES,
-        RESET_BROKER_NODES;
+        RESET_BROKER_NODES,
+        LOSE_SITE,
+        SWITCH_SITE;
+
+        /** Such a round ends the cluster of the members, so it must be the last. */
+        boolean needsStandby() {
+            return name().endsWith("_SITE");
+        }
 
         boolean needsBrokerNodes() {
             return name().endsWith("_BROKER_NODES");
@@ -184,15 +191,28 @@ class ClusterFaultsTest {
         }
     }
 
+    @Test
+    @Tag("deep")
+    void aPromotedStandbyKeepsEveryGuaranteeUpToItsLag() throws Exception {
+        check(3, List.of(Round.KILL_ACTIVE, Round.LOSE_SITE));
+    }
+
+    @Test
+    @Tag("deep")
+    void plannedSwitchesKeepEveryGuarantee() throws Exception {
+        check(3, List.of(Round.SWITCH_SITE));
+    }
+
     private void check(int size, List<Round> rounds) throws Exception {
         check(size, rounds, "");
     }
 
     private void check(int size, List<Round> rounds, String moreConfig) throws Exception {
         int brokerNodes = rounds.stream().anyMatch(Round::needsBrokerNodes) ? 2 : 0;
-        var disks = new FaultyDisks(directory, size + brokerNodes);
+        int standbys = rounds.getLast().needsStandby() ? 1 : 0;
+        var disks = new FaultyDisks(directory, size + brokerNodes + standbys);
         try (var postgres = new PostgresServer();
-                var network = new ClusterNetwork(directory, size + brokerNodes);
+                var network = new ClusterNetwork(directory, size + brokerNodes + standbys);
                 var cluster =
                         ClusterProcesses.inNetwork(
                                 directory,
@@ -200,6 +220,7 @@ class ClusterFaultsTest {
                                 disks,
                                 brokerNodes,
                                 0,
+                                standbys,
                                 FaultRun.BROKER_CONFIG + moreConfig);
                 var run = new FaultRun(cluster)) {
             network.forwardFromNodes(postgres.port());
@@ -211,10 +232,12 @@ class ClusterFaultsTest {
             var cuts = new NetworkFaults(network, cluster, run, random);
             var combined = new CombinedFaults(network, disks, cluster, run, random);
             for (Round round : rounds) {
-                play(round, cluster, run, cuts, combined);
+                play(round, cluster, run, cuts, combined, new SiteFaults(network, cluster, run));
             }
             run.stopAndCheck();
-            run.compareReplicas();
+            if (standbys == 0) {
+                run.compareReplicas();
+            }
         }
     }
 
@@ -248,7 +271,7 @@ class ClusterFaultsTest {
     /** Returns rounds in a random order, in which all kinds are about equally frequent. */
     private List<Round> shuffledRounds(int count) {
         List<Round> kinds = new ArrayList<>(List.of(Round.values()));
-        kinds.removeIf(Round::needsBrokerNodes);
+        kinds.removeIf(it -> it.needsBrokerNodes() || it.needsStandby());
         Collections.shuffle(kinds, random);
         List<Round> rounds = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -267,7 +290,8 @@ class ClusterFaultsTest {
             ClusterProcesses cluster,
             FaultRun run,
             NetworkFaults cuts,
-            CombinedFaults combined)
+            CombinedFaults combined,
+            SiteFaults sites)
             throws Exception {
         long startNanos = System.nanoTime();
         int active = cluster.awaitActive();
@@ -294,6 +318,8 @@ class ClusterFaultsTest {
             case HANG_FOLLOWER_DISK -> combined.hangFollowerDisk();
             case EMPTY_ACTIVE_DISK -> emptyDisk(active, cluster, run);
             case EMPTY_FOLLOWER_DISK -> emptyDisk(follower, cluster, run);
+            case LOSE_SITE -> sites.loseMembers();
+            case SWITCH_SITE -> sites.switchSites(5);
             case KILL_BROKER_NODES,
                     SUSPEND_BROKER_NODES,
                     ISOLATE_BROKER_NODES,

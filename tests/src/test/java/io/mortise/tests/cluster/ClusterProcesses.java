@@ -60,6 +60,7 @@ public final class ClusterProcesses implements AutoCloseable {
     private final List<State> states;
     private final int members;
     private final Path directory;
+    private final String memberConfig;
     private final String brokerNodeConfig;
 
     /** The lines of the section {@code cluster} with which other nodes find the members. */
@@ -67,6 +68,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
     private final IntFunction<String> peerHost;
     private final List<Integer> brokerNodes = new ArrayList<>();
+    private final List<Integer> standbys = new ArrayList<>();
 
     /** Prepares the nodes in subfolders of {@code directory}, but does not start them. */
     public ClusterProcesses(Path directory, int size) throws IOException {
@@ -101,8 +103,9 @@ public final class ClusterProcesses implements AutoCloseable {
                 section.replace("  peers:", "  meta:")
                         .replaceAll("(?m)^(?!  meta:|  key:).*\n", "");
         this.brokerNodeConfig = "roles: [broker]\ncluster:\n" + metaSettings + moreConfig;
+        this.memberConfig = section + moreConfig;
         for (int id = 0; id < size; id++) {
-            String config = "nodeId: " + id + "\n" + section + moreConfig;
+            String config = "nodeId: " + id + "\n" + memberConfig;
             nodes.add(new BrokerProcess(directory.resolve("node-" + id), config));
         }
         states = new ArrayList<>(Collections.nCopies(size, State.DOWN));
@@ -118,6 +121,7 @@ public final class ClusterProcesses implements AutoCloseable {
             FaultyDisks disks,
             int brokerNodes,
             int groups,
+            int standbys,
             String moreConfig)
             throws IOException {
         Path key = directory.resolve("cluster.key");
@@ -129,7 +133,7 @@ public final class ClusterProcesses implements AutoCloseable {
         var cluster =
                 new ClusterProcesses(
                         directory,
-                        network.size() - brokerNodes - groups * GROUP_SIZE,
+                        network.size() - brokerNodes - groups * GROUP_SIZE - standbys,
                         network::address,
                         moreConfig,
                         "key: " + key);
@@ -138,6 +142,9 @@ public final class ClusterProcesses implements AutoCloseable {
         }
         for (int group = 1; group <= groups; group++) {
             cluster.addGroup(group);
+        }
+        for (int i = 0; i < standbys; i++) {
+            cluster.addStandby();
         }
         for (int id = 0; id < network.size(); id++) {
             cluster.node(id)
@@ -178,6 +185,20 @@ public final class ClusterProcesses implements AutoCloseable {
         states.add(State.DOWN);
         brokerNodes.add(nodes.size() - 1);
         return brokerNodes.getLast();
+    }
+
+    /** Prepares a standby, and returns its index, which is also its id. */
+    public int addStandby() throws IOException {
+        int id = nodes.size();
+        String own = id + "@" + peerHost.apply(id) + ":" + FreePorts.range(PORTS_PER_PEER);
+        String config = memberConfig.replaceFirst("peers: \\[", "$0" + own + ", ");
+        nodes.add(
+                new BrokerProcess(
+                        directory.resolve("node-" + id),
+                        "roles: [standby]\nnodeId: " + id + "\n" + config));
+        states.add(State.DOWN);
+        standbys.add(id);
+        return id;
     }
 
     List<Integer> brokerNodes() {
@@ -299,7 +320,7 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Waits until a node has ended by itself, and returns its log. */
-    String awaitExit(int id) {
+    public String awaitExit(int id) {
         transition(id, State.RUNNING, State.DOWN);
         Await.until("the end of node " + id, () -> !node(id).isAlive());
         return node(id).log();
@@ -336,7 +357,7 @@ public final class ClusterProcesses implements AutoCloseable {
                 () -> {
                     active.clear();
                     for (int id : ids(State.RUNNING)) {
-                        if (id < members && isActive(id)) {
+                        if ((id < members || standbys.contains(id)) && isActive(id)) {
                             active.add(id);
                         }
                     }
@@ -352,7 +373,9 @@ public final class ClusterProcesses implements AutoCloseable {
         }
         String log = node(id).log();
         return log.lastIndexOf("Node " + id + " is active in term ")
-                > log.lastIndexOf("Node " + id + " leaves its cluster");
+                > Math.max(
+                        log.lastIndexOf("Node " + id + " leaves its cluster"),
+                        log.lastIndexOf("The cluster switches to"));
     }
 
     /**

@@ -65,6 +65,7 @@ class ConnectorNodeFaultsTest {
                                         new FaultyDisks(folder, NODES),
                                         3,
                                         0,
+                                        0,
                                         "")) {
             database.execute("CREATE DATABASE plant");
             database.execute("CREATE TABLE plant.events (id INT PRIMARY KEY, device INT)");

@@ -78,6 +78,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final Map<Integer, Integer> peerPorts = new HashMap<>();
     private final Map<Integer, String> ownConfigs = new HashMap<>();
     private String settings = "";
+    private int lastListedId = NODES.getLast();
 
     /** Longer than the default, to avoid elections while other tests take the processors. */
     private int electionTimeoutMillis = 2_000;
@@ -107,9 +108,14 @@ public final class EmbeddedCluster implements AutoCloseable {
         peerPorts.clear();
     }
 
+    /** Adds further nodes to {@code cluster.peers} of those that start from now on. */
+    void listNodesUpTo(int id) {
+        lastListedId = id;
+    }
+
     /** Returns {@code cluster.peers} of a node: the founders, and all nodes up to itself. */
     String peers(int nodeId) {
-        return IntStream.rangeClosed(0, Math.max(nodeId, NODES.getLast()))
+        return IntStream.rangeClosed(0, Math.max(nodeId, lastListedId))
                 .mapToObj(
                         id ->
                                 id

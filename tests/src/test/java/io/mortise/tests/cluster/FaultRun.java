@@ -15,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -104,6 +105,12 @@ final class FaultRun implements AutoCloseable {
         var fault = new Fault(description, System.nanoTime());
         faults.add(fault);
         return fault;
+    }
+
+    /** Accepts the loss of all that the cluster has acknowledged after a time. */
+    void acceptLossAfter(Instant time) {
+        long nanos = System.nanoTime() - Duration.between(time, Instant.now()).toNanos();
+        workloads.forEach(it -> it.forgetAfter(nanos));
     }
 
     /** Waits until each publisher has an acknowledgement of a message sent after the fault. */

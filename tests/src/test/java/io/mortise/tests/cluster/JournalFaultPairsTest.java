@@ -111,6 +111,7 @@ class JournalFaultPairsTest {
                                         disks,
                                         BROKER_NODES,
                                         GROUPS,
+                                        0,
                                         FaultRun.BROKER_CONFIG + config);
                 var _ = run = new FaultRun(cluster)) {
             network.forwardFromNodes(postgres.port());

@@ -241,6 +241,7 @@ class JournalLoadTest {
                                 new FaultyDisks(folder, nodes),
                                 2,
                                 2,
+                                0,
                                 config(CYCLE_SECONDS))) {
             network.start();
             for (int id = 0; id < nodes; id++) {

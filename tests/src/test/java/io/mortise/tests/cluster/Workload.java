@@ -41,6 +41,11 @@ final class Workload {
         return guarantees.contains(Guarantee.DELIVERED_LIVE);
     }
 
+    /** See {@link Recorder#forgetAfter}. */
+    void forgetAfter(long nanos) {
+        recorder.forgetAfter(nanos);
+    }
+
     /** Returns what the clients have observed so far. */
     History history() {
         return history(List.of());

@@ -67,6 +67,38 @@ javaOptions: -Xmx2g
     }
 
     @Test
+    void aStandbyListsTheOtherSiteAndKeepsItsIdWhenItGrows() throws Exception {
+        String site = "auth: {existingSecret: login}\ncluster: {existingSecret: key, site: 1";
+        String standby = site + ", standbyOf: ['0@first.example:9100']}\n";
+        String own = "10@shop-mortise-0.shop-mortise-headless.iot.svc.cluster.local:9100";
+
+        assertThat(variables(helm.render(standby).get(SET)))
+                .containsEntry("MORTISE_ROLES", "[standby]")
+                .containsEntry("MORTISE_NODE_ID", "1$(POD_INDEX)")
+                .containsEntry(
+                        "MORTISE_CLUSTER__PEERS", "[\"0@first.example:9100\",\"" + own + "\"]");
+        Map<String, JsonNode> grown =
+                helm.render(
+                        site
+                                + "}\nreplicaCount: 3\njournal: {groups: [1]}\n"
+                                + "config: {remoteStorage: {store: s3}}");
+        assertThat(variables(grown.get(SET))).doesNotContainKey("MORTISE_ROLES");
+        assertThat(variables(grown.get(SET)).get("MORTISE_CLUSTER__PEERS")).contains(own, "12@");
+        Map<String, String> group = variables(grown.get(SET + "-journal-1"));
+        assertThat(group.get("MORTISE_CLUSTER__META")).contains(own);
+        assertThat(group.get("MORTISE_CLUSTER__PEERS")).startsWith("[\"0@");
+        assertThat(helm.attempt(standby + "replicaCount: 3", "template", Helm.CHART).said())
+                .contains("cluster.standbyOf needs replicaCount 1");
+    }
+
+    private static Map<String, String> variables(JsonNode workload) {
+        Map<String, String> values = new HashMap<>();
+        workload.at(CONTAINER + "/env")
+                .forEach(it -> values.put(it.get("name").asText(), it.path("value").asText()));
+        return values;
+    }
+
+    @Test
     void probesTolerateAnElectionAndTheReopeningOfTheLogs() throws Exception {
         JsonNode container = helm.render(THREE).get(SET).at(CONTAINER);
 

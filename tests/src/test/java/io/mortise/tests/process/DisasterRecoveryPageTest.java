@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.connector.testing.KafkaContent;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.ClusterProcesses;
 import io.mortise.tests.console.Browser;
 
 import org.junit.jupiter.api.Tag;
@@ -29,6 +30,56 @@ final class DisasterRecoveryPageTest {
     @TempDir private Path folder;
 
     @Test
+    void aStandbyHasEverythingThroughADrillASwitchAndADisaster() throws Exception {
+        try (var cluster = new ClusterProcesses(folder, 3)) {
+            int id = cluster.addStandby();
+            BrokerProcess standby = cluster.node(id);
+            Path site = standby.data().getParent();
+            int first = cluster.start().awaitInSync();
+            fill(cluster.node(first));
+            try (var terminal = new Terminal(site);
+                    var browser = new Browser(cluster.node(first))) {
+                assertThat(terminal.run(block(0))).containsPattern("3 .* standby .* s .* yes");
+                browser.step("logInByLink", Browser.token(cluster.node(first).command("console")));
+                browser.step("seeStandby", "3");
+
+                cluster.stop(id);
+                terminal.run("cp -a data drill");
+                cluster.restart(id);
+                assertThat(terminal.run(block(3))).contains("is now a single node's");
+                terminal.run(block(0));
+
+                assertThat(terminal.run(block(2))).contains("node 3 is active");
+                cluster.awaitExit((first + 1) % 3);
+                cluster.awaitExit((first + 2) % 3);
+                cluster.await("the next standby", () -> promotes(cluster.node(first)));
+                cluster.await("the last standby", () -> isStandby(standby));
+                terminal.run(block(0));
+
+                cluster.kill(first);
+                assertThat(terminal.run(block(1))).contains("may be lost", "node 3 is active");
+            }
+            assertThatAllIsWaiting(standby);
+        }
+    }
+
+    private static boolean promotes(BrokerProcess node) {
+        try {
+            return node.command("cluster", "promote", "--planned").contains("is active");
+        } catch (IOException notInSyncYet) {
+            return false;
+        }
+    }
+
+    private static boolean isStandby(BrokerProcess node) {
+        try {
+            return node.command("cluster", "status").contains("STANDBY NODE");
+        } catch (IOException reopening) {
+            return false;
+        }
+    }
+
+    @Test
     void aLinkCarriesRecordsAndGroupsButNoSessionsOrQueues() throws Exception {
         Path site = Files.createDirectory(folder.resolve("second"));
         try (var first = new BrokerProcess(folder.resolve("first")).start();
@@ -38,7 +89,7 @@ final class DisasterRecoveryPageTest {
             fill(first);
             ChildProcess.run(
                     "echo forged | kcat -P -t sensors -k door -H m.c=boss -b " + first.bootstrap());
-            String create = block(0).replace("first.example.com:9092", first.bootstrap());
+            String create = block(4).replace("first.example.com:9092", first.bootstrap());
             terminal.run(create.replace("source.trusted: true", ""));
             Await.until("the refusal", PAUSE, () -> status(second).contains("Set source.trusted"));
             second.command("connector", "update", "first", "--set", "source.trusted=true");
@@ -49,12 +100,12 @@ final class DisasterRecoveryPageTest {
                         PAUSE,
                         () -> KafkaContent.of(second.bootstrap(), topic).equals(source));
             }
-            assertThat(terminal.run(block(1))).contains("the copy equals its source");
+            assertThat(terminal.run(block(5))).contains("the copy equals its source");
             browser.step("logInByLink", Browser.token(second.command("console")));
             browser.step("seeLink", "first", "billing");
 
             first.kill();
-            assertThat(terminal.run(block(2)))
+            assertThat(terminal.run(block(6)))
                     .contains("topic 'orders' is promoted; its last known lag was 0");
 
             browser.step("seePromoted", "orders");
@@ -66,7 +117,7 @@ final class DisasterRecoveryPageTest {
                     "mosquitto_sub -V 5 -q 2 -t '$replay/1h/sensors/#' -C 2 -F '%q %p [%P]' -p ";
             assertThat(ChildProcess.run(replay + second.mqttPort()))
                     .containsExactlyInAnyOrder("2 open []", "1 forged [m.c:boss]");
-            assertThat(terminal.run(block(3))).contains("is removed");
+            assertThat(terminal.run(block(7))).contains("is removed");
         }
     }
 
@@ -79,12 +130,12 @@ final class DisasterRecoveryPageTest {
                 topics: {defaults: {remote.storage.enable: true}}
                 """
                         .formatted(Files.createDirectory(folder.resolve("store")));
-        recover(store, block(4), block(5));
+        recover(store, block(8), block(9));
     }
 
     @Test
     void aBackupRestoresEverythingUpToItsCreation() throws Exception {
-        recover("", block(6), block(7));
+        recover("", block(10), block(11));
     }
 
     private void recover(String config, String before, String after) throws Exception {
@@ -99,11 +150,15 @@ final class DisasterRecoveryPageTest {
             terminal.run(after);
             broker.start();
 
-            assertThat(billing(broker)).containsExactly("2");
-            assertThat(ChildProcess.run(subscriber(broker) + " -C 1")).containsExactly("open");
-            assertThat(ChildProcess.run("amqp-get -q jobs" + amqp(broker) + "; echo"))
-                    .containsExactly("job");
+            assertThatAllIsWaiting(broker);
         }
+    }
+
+    private static void assertThatAllIsWaiting(BrokerProcess broker) throws Exception {
+        assertThat(billing(broker)).containsExactly("2");
+        assertThat(ChildProcess.run(subscriber(broker) + " -C 1")).containsExactly("open");
+        assertThat(ChildProcess.run("amqp-get -q jobs" + amqp(broker) + "; echo"))
+                .containsExactly("job");
     }
 
     /** Leaves one message waiting for each of a group, a session and a queue. */
@@ -146,7 +201,7 @@ final class DisasterRecoveryPageTest {
 
     private static String block(int index) throws IOException {
         List<String> blocks = Terminal.blocks(PAGE, "sh");
-        assertThat(blocks).as("the blocks that these tests run").hasSize(8);
+        assertThat(blocks).as("the blocks that these tests run").hasSize(12);
         return blocks.get(index);
     }
 }

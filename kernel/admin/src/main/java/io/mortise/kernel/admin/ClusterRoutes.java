@@ -18,6 +18,7 @@ import java.util.Map;
  */
 public final class ClusterRoutes {
     public static final String MEMBER_PATH = "/cluster/members/{id}";
+    public static final String PROMOTION_PATH = "/cluster/promotion";
 
     private ClusterRoutes() {}
 
@@ -42,6 +43,8 @@ public final class ClusterRoutes {
                                 carrier,
                                 version));
         router.route("DELETE", MEMBER_PATH, Right.toBroker(Operation.ALTER), ClusterRoutes::refuse);
+        router.route(
+                "POST", PROMOTION_PATH, Right.toBroker(Operation.ALTER), ClusterRoutes::refuse);
     }
 
     /** Answers a route that only a cluster serves. */

@@ -45,6 +45,8 @@ public record AlarmKind(int order, String label, @Nullable String publicSummary)
             new AlarmKind(170, "slow-disk", "a node of the cluster has a slow disk");
     public static final AlarmKind CLOCK_SKEW =
             new AlarmKind(180, "clock-skew", "the clocks of the cluster's nodes differ");
+    public static final AlarmKind STANDBY_BEHIND =
+            new AlarmKind(185, "standby-behind", "a standby of the cluster is down or behind");
 
     static final List<AlarmKind> OF_KERNEL =
             List.of(
@@ -63,5 +65,6 @@ public record AlarmKind(int order, String label, @Nullable String publicSummary)
                     REPLICA_BEHIND,
                     REPLICA_DAMAGED,
                     SLOW_DISK,
-                    CLOCK_SKEW);
+                    CLOCK_SKEW,
+                    STANDBY_BEHIND);
 }

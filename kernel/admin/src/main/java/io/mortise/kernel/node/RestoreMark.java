@@ -27,14 +27,29 @@ public final class RestoreMark {
     private static final String OWNER = "$restore";
 
     private static final String NAME = "epoch";
+    private static final String PRODUCERS = "producers";
 
     private RestoreMark() {}
 
-    /** Returns the records that set the mark and detach the data from any earlier cluster. */
-    public static List<MetadataRecord> records(MetadataImage image, int leaderEpoch) {
+    /**
+     * Returns the records that set the mark and detach the data from any earlier cluster.
+     *
+     * @param lossless true if the data is known to have all that was ever acknowledged
+     */
+    public static List<MetadataRecord> records(
+            MetadataImage image, int leaderEpoch, boolean lossless) {
         List<MetadataRecord> records = new ArrayList<>(ClusterEntries.removal(image));
         records.add(new DefinitionPut(OWNER, NAME, Integer.toString(leaderEpoch)));
+        if (!lossless) {
+            records.add(new DefinitionPut(OWNER, PRODUCERS, Long.toString(image.nextProducerId())));
+        }
         return records;
+    }
+
+    /** See {@link io.mortise.spi.broker.Broker#firstIntactProducerId}. */
+    public static long firstIntactProducerId(MetadataImage image) {
+        String text = image.definitions().find(new DefinitionKey(OWNER, PRODUCERS));
+        return text == null ? 0 : Long.parseLong(text);
     }
 
     /** Returns the epoch, or -1 if there is no mark. */

@@ -950,6 +950,22 @@ paths:
                             membership: {type: string, x-extensible-enum: [joining, voter, leaving]}
                             keys: {type: array, items: {type: string}, description: 'The fingerprints of the cluster keys, the presented one first'}
                             standby: {type: [string, 'null'], x-extensible-enum: [loading, warm, cold, null], description: 'Whether a passive member has loaded the sessions, queues and retained messages; null in other roles'}
+                      standbys:
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            id: {type: integer}
+                            address: {type: string}
+                            role: {type: string, x-extensible-enum: [standby, opening, copying, unreachable]}
+                            version: {type: [string, 'null']}
+                            completeMillis: {type: [integer, 'null'], format: int64, description: 'It has all that was acknowledged before this time. Null if unknown'}
+                            lagSeconds: {type: [number, 'null'], description: The age of that time}
+                            inSync: {type: boolean, description: 'It is reachable, can be promoted, and lags by less than 10 s'}
+                            promotable: {type: [boolean, 'null'], description: Null while it is unreachable}
+                            obstacle: {type: [string, 'null'], description: Why it cannot be promoted}
+                            gaps: {type: array, items: {type: string}, description: The records that it would lack even without any lag}
+                            switching: {type: boolean, description: A planned switch to it is in progress}
                       featureLevel: {type: integer}
                       toleratedFailures: {type: integer}
                       brokers:
@@ -1000,6 +1016,37 @@ paths:
                 properties:
                   id: {type: integer}
                   removed: {type: boolean, description: False while the removal continues in the background}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /cluster/promotion:
+    post:
+      operationId: promoteStandby
+      x-discards: guarded
+      tags: [broker]
+      summary: Promote the standby that answers
+      description: Needs `alter` on the cluster resource `broker`. The promotion begins after the response, and ends when the node is ready. Refused with 409 while a member answers, unless it is planned, and if a finding is neither confirmed nor forced.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                planned: {type: boolean, description: Switches from a working cluster without a loss}
+                force: {type: boolean}
+                preview: {$ref: '#/components/schemas/Preview'}
+                bounds: {$ref: '#/components/schemas/Bounds'}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [pausedConnectors, loss]
+                properties:
+                  pausedConnectors: {type: array, items: {type: string}, description: The connectors that the promotion pauses}
+                  loss: {$ref: '#/components/schemas/Loss'}
         default: {$ref: '#/components/responses/Refused'}
 
   /tenants:

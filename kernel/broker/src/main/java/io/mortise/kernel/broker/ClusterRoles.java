@@ -52,6 +52,9 @@ public interface ClusterRoles {
     /** Turns a stopped member's data into a single node's, and describes the applied Raft log. */
     String recover(BrokerOptions options, boolean force) throws IOException, InterruptedException;
 
+    /** Like {@link #recover}, for a copy of a standby's data while its cluster runs. */
+    String recoverForDrill(BrokerOptions options) throws IOException, InterruptedException;
+
     /** Returns the metadata log of the carrier {@code ratis}, not yet started. May block. */
     MetadataLog openMetadataGroup(NodeRuntime runtime, DataDirectory directory) throws IOException;
 

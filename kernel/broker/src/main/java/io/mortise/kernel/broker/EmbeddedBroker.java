@@ -406,6 +406,16 @@ public final class EmbeddedBroker implements AutoCloseable {
             return ClusterRoles.require("a recovery reads the Raft log").recover(options(), force);
         }
 
+        /**
+         * Turns a copy of a standby's data directory into a single node's, while its cluster runs.
+         * The connectors are paused, and the broker does not write to the object store.
+         *
+         * @return a description of the Raft log that was applied
+         */
+        public String recoverForDrill() throws IOException, InterruptedException {
+            return ClusterRoles.require("a recovery reads the Raft log").recoverForDrill(options());
+        }
+
         private BrokerOptions options() {
             try {
                 BrokerConfig chosen = config == null ? BrokerConfig.defaults() : config;

@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.node.ClusterPeers;
+import io.mortise.kernel.node.RestoreMark;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.HeldMessages;
@@ -184,6 +185,11 @@ final class NodeBroker implements Broker {
     @Override
     public List<LogDirectory> logDirectories() {
         return directories.all();
+    }
+
+    @Override
+    public long firstIntactProducerId() {
+        return RestoreMark.firstIntactProducerId(metadata.image());
     }
 
     @Override

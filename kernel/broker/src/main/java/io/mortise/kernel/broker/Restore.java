@@ -317,7 +317,9 @@ final class Restore {
                                     new Metadata.Change<>(
                                             Stream.of(
                                                             RestoreMark.records(
-                                                                    now, found.highestEpoch()),
+                                                                    now,
+                                                                    found.highestEpoch(),
+                                                                    /* lossless= */ false),
                                                             JournalGroup.removal(now),
                                                             records)
                                                     .flatMap(List::stream)

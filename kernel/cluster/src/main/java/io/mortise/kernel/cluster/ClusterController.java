@@ -94,10 +94,11 @@ final class ClusterController {
     private List<PeerStatus> peersThatStay() {
         Map<Integer, PeerStatus> peers = new TreeMap<>();
         members.peers().forEach(it -> peers.put(it.nodeId(), it));
+        members.standbys().forEach(it -> peers.put(it.nodeId(), it));
         for (Members.Applicant applicant : members.applicants()) {
             peers.computeIfPresent(
                     applicant.member().nodeId(),
-                    (id, _) -> new PeerStatus(id, true, applicant.report(), 0, null));
+                    (id, _) -> new PeerStatus(id, true, applicant.report(), 0, 0, null));
         }
         for (Member member : members.known().roster().members()) {
             if (member.membership() == Membership.LEAVING) {
@@ -109,6 +110,9 @@ final class ClusterController {
 
     /** Begins the next step, unless one is running. One thread at a time calls this. */
     void check(ClusterStatus status, NodeReport own) {
+        if (members.known().roster().siteSwitch() != null) {
+            return;
+        }
         raiseFeatureLevel();
         if (running.isDone() && hasMinimumLevel()) {
             running =
@@ -146,6 +150,8 @@ final class ClusterController {
         for (Members.Applicant applicant : members.applicants()) {
             StoreRoster admission = changes.admit(applicant.member());
             if (admission != null
+                    && (admission.next().standbys().isEmpty()
+                            || metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS))
                     && applicant.report().maxFeatureLevel() >= metadata.featureLevel().number()) {
                 return store(admission);
             }
@@ -209,7 +215,7 @@ final class ClusterController {
     }
 
     /** Completes with false if the roster has changed since the step was chosen. */
-    private CompletionStage<Boolean> store(StoreRoster step) {
+    CompletionStage<Boolean> store(StoreRoster step) {
         return metadata.change(
                         image -> {
                             Roster stored = ClusterDefinitions.roster(image);

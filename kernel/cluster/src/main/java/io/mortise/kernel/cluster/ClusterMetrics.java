@@ -13,15 +13,19 @@ import io.mortise.spi.plugin.Metrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The metrics of the replication, as one node sees it. One thread at a time updates them. */
 final class ClusterMetrics {
-    private static final List<String> ROLES = List.of("opening", "copying", "passive", "active");
+    private static final List<String> ROLES =
+            List.of("opening", "copying", "passive", "active", StandbyStatus.ROLE);
 
     private final Metrics.Counter elections;
     private final Metrics metrics;
     private final Map<Integer, Registration> lags = new HashMap<>();
+    private final Map<Integer, Registration> standbys = new HashMap<>();
     private volatile ClusterStatus status;
     private long countedTerm;
 
@@ -38,7 +42,7 @@ final class ClusterMetrics {
             metrics.gauge(
                     "mortise_cluster_role",
                     "1 for this node's role in the cluster, otherwise 0",
-                    () -> member(status, nodeId).filter(it -> it.role().equals(role)).count(),
+                    () -> status.roleOf(nodeId).equals(role) ? 1 : 0,
                     "role",
                     role);
         }
@@ -66,16 +70,56 @@ final class ClusterMetrics {
 
     void update(ClusterStatus now) {
         status = now;
-        for (int id : List.copyOf(lags.keySet())) {
-            if (member(now, id).findAny().isEmpty()) {
-                requireNonNull(lags.remove(id)).close();
-            }
-        }
-        now.members().forEach(it -> lags.computeIfAbsent(it.id(), this::registerLag));
+        follow(lags, now.members().stream().map(NodeStatus::id).toList(), this::registerLag);
+        follow(
+                standbys,
+                now.standbys().stream().map(StandbyStatus::id).toList(),
+                this::registerStandby);
         if (now.active() >= 0 && now.term() > countedTerm) {
             countedTerm = now.term();
             elections.add(1);
         }
+    }
+
+    private static void follow(
+            Map<Integer, Registration> registered,
+            List<Integer> ids,
+            Function<Integer, Registration> register) {
+        for (int id : List.copyOf(registered.keySet())) {
+            if (!ids.contains(id)) {
+                requireNonNull(registered.remove(id)).close();
+            }
+        }
+        ids.forEach(it -> registered.computeIfAbsent(it, register));
+    }
+
+    private Registration registerStandby(int id) {
+        Registration lag =
+                metrics.gauge(
+                        "mortise_cluster_standby_lag_seconds",
+                        "Age of the time before which a standby has all that was acknowledged",
+                        () -> standby(id).map(StandbyStatus::lagSeconds).orElse(Double.NaN),
+                        "node",
+                        Integer.toString(id));
+        Registration promotable =
+                metrics.gauge(
+                        "mortise_cluster_standby_promotable",
+                        "1 if a standby could be promoted now, otherwise 0",
+                        () ->
+                                standby(id)
+                                        .map(StandbyStatus::promotable)
+                                        .map(it -> it ? 1.0 : 0.0)
+                                        .orElse(Double.NaN),
+                        "node",
+                        Integer.toString(id));
+        return () -> {
+            lag.close();
+            promotable.close();
+        };
+    }
+
+    private Optional<StandbyStatus> standby(int id) {
+        return Optional.ofNullable(status.standby(id));
     }
 
     private Registration registerLag(int id) {

@@ -63,12 +63,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * This node as a member of its cluster, from the opening of its logs until it leaves the group. One
@@ -95,6 +95,7 @@ public final class ClusterNode implements AutoCloseable {
     private final BrokerLeases brokers;
     private final JournalGroups groups;
     private final ClusterView view;
+    private final StandbyView standbyView = new StandbyView();
     private final ClusterMetrics metrics;
     private final ReplicaMonitor monitor;
     private final KnownMembers known;
@@ -111,8 +112,10 @@ public final class ClusterNode implements AutoCloseable {
     private volatile GroupStatus reportedGroup = GroupStatus.UNKNOWN;
     private volatile @Nullable ClusterController controller;
 
-    /** The group that the metadata names, or null. */
-    private volatile @Nullable UUID storedGroup;
+    private volatile @Nullable SiteSwitches switches;
+
+    /** The roster in the metadata, or null. */
+    private volatile @Nullable Roster storedRoster;
 
     /** Why this directory must not vote again, or null. */
     private volatile @Nullable String lostLog;
@@ -152,7 +155,7 @@ public final class ClusterNode implements AutoCloseable {
         }
         this.files = data.below(ClusterFolder.NAME);
         data.forceDirectory("");
-        this.known = KnownMembers.open(config.peers(), nodeId, files, random);
+        this.known = KnownMembers.open(config.peers(), nodeId, config.standby(), files, random);
         if (ofSingleNode) {
             faults.requestCopy();
         }
@@ -190,6 +193,7 @@ public final class ClusterNode implements AutoCloseable {
                         featureLevel().number(),
                         0,
                         List.of(),
+                        List.of(),
                         List.of("this node is opening its logs"));
         this.replicas =
                 new ReplicaSet(
@@ -199,7 +203,10 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void rosterStored(Roster roster) {
-        storedGroup = roster.group();
+        storedRoster = roster;
+        if (roster.siteSwitch() != null && roster.siteSwitch().sealed()) {
+            replicator.seal();
+        }
         known.learn(roster);
     }
 
@@ -264,7 +271,7 @@ public final class ClusterNode implements AutoCloseable {
      * @throws RefusedException if the level stays below the minimum
      */
     public void raiseFeatureLevel() {
-        ClusterController active = Objects.requireNonNull(controller);
+        ClusterController active = controller();
         long deadline = clock.nanoTime() + FIRST_REPORTS_NANOS;
         active.raiseFeatureLevel().toCompletableFuture().join();
         while (!active.hasMinimumLevel()) {
@@ -282,7 +289,16 @@ public final class ClusterNode implements AutoCloseable {
 
     /** Has the active node begin to remove a member; see {@link ClusterController#remove}. */
     public void remove(int memberId) {
-        Objects.requireNonNull(controller).remove(memberId, this::status);
+        controller().remove(memberId, this::status);
+    }
+
+    ClusterController controller() {
+        return Objects.requireNonNull(controller);
+    }
+
+    /** Call it after {@link #connect}. */
+    public SiteSwitches switches() {
+        return Objects.requireNonNull(switches);
     }
 
     /** See {@link Members#removal}. Call it after {@link #connect}. */
@@ -379,9 +395,9 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** Names another member that lacked a feature when it last ran, or returns null. */
+    /** Names another node that lacked a feature when it last ran, or returns null. */
     public @Nullable String absence(String feature) {
-        for (PeerStatus peer : peers()) {
+        for (PeerStatus peer : peersAndStandbys()) {
             NodeReport report = peer.report();
             if (report != null
                     ? report.inventory().lacks(feature)
@@ -403,6 +419,14 @@ public final class ClusterNode implements AutoCloseable {
         return connected == null ? List.of() : connected.peers();
     }
 
+    /** Returns the status of the other members and standbys. */
+    public List<PeerStatus> peersAndStandbys() {
+        Members connected = members;
+        return connected == null
+                ? List.of()
+                : Stream.concat(connected.peers().stream(), connected.standbys().stream()).toList();
+    }
+
     /**
      * Opens the peer link.
      *
@@ -421,6 +445,9 @@ public final class ClusterNode implements AutoCloseable {
                         scheduler,
                         clock);
         members = opened;
+        switches = new SiteSwitches(this, opened, clock);
+        switches.serve(scheduler::execute, self.ready());
+        opened.demotion().thenRun(() -> reopenAsNewNode("it becomes a standby of the other site"));
         String unreachable = opened.link().loopbackWarning();
         if (unreachable != null) {
             LOG.warn("Node {} may be unreachable: {}", nodeId, unreachable);
@@ -440,11 +467,12 @@ public final class ClusterNode implements AutoCloseable {
 
     private DirectoryContents contents() {
         MetadataImage image = replicator.metadata().image();
+        Roster stored = storedRoster;
         Owner owner = image.version() == 0 ? Owner.NOBODY : Owner.MEMBER;
         return new DirectoryContents(
                 ofSingleNode ? Owner.SINGLE_NODE : owner,
                 image.clusterId(),
-                storedGroup,
+                stored == null ? null : stored.group(),
                 image.featureLevel().number());
     }
 
@@ -461,7 +489,7 @@ public final class ClusterNode implements AutoCloseable {
                         files,
                         files.root(),
                         new GroupMembers(
-                                known.founders(), known.self(), () -> known.roster().members()),
+                                known.founders(), known.self(), () -> known.roster().nodes()),
                         key,
                         config.electionTimeoutMillis(),
                         config.maxRaftLogBytes(),
@@ -469,7 +497,7 @@ public final class ClusterNode implements AutoCloseable {
                         scheduler);
         if (replicator.isCopying()) {
             LOG.info("Node {} copies what it lacks from the other nodes", nodeId);
-            sources = new PeerSources(Objects.requireNonNull(members));
+            sources = new PeerSources(Objects.requireNonNull(members), this::isPromotable);
             replicator.copy(sources, log);
             return false;
         }
@@ -500,6 +528,16 @@ public final class ClusterNode implements AutoCloseable {
                         || (known.self().membership().isJoining()
                                 && replicator.role() != Role.ACTIVE);
         return outside ? reportedGroup : replicator.status();
+    }
+
+    private boolean isPromotable() {
+        StandbyStatus own = status.standby(nodeId);
+        return own != null && own.obstacle() == null;
+    }
+
+    private void reopenAsNewNode(String why) {
+        faults.requestNewIdentity();
+        replicator.failed(why);
     }
 
     private void yieldIfDamaged() {
@@ -567,7 +605,9 @@ public final class ClusterNode implements AutoCloseable {
                         .collect(Collectors.toSet()),
                 monitor.health(logs),
                 inventory,
-                self.standby().get());
+                self.standby().get(),
+                replicator.confirmedIndex(),
+                known.isStandby() ? self.ofStandby().get() : null);
     }
 
     /**
@@ -595,29 +635,37 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void watch(LogHost logs, NodeDescription self) {
+        long askedMillis = clock.wallMillis();
         NodeReport own = report(logs, self);
         List<PeerStatus> peers = peers();
+        List<PeerStatus> others = peersAndStandbys();
 
         reportedGroup = ClusterView.reportedGroup(peers);
         if (lostLog != null && reportedGroup.leader() >= 0 && replicator.role() != Role.ENDED) {
-            faults.requestNewIdentity();
-            replicator.failed(lostLog);
+            reopenAsNewNode(lostLog);
         }
         String loopback = link().loopbackWarning();
         view.warnUntilInSync(
                 loopback != null ? loopback : Objects.requireNonNull(members).waitingFor());
         ClusterStatus before = status;
-        ClusterStatus now =
+        ClusterStatus ofMembers =
                 view.update(
                         group(),
                         replicator.checkpointIndex(),
                         featureLevel().number(),
                         own,
-                        peers,
+                        others,
                         clock.nanoTime());
+        ClusterStatus now =
+                standbyView.addTo(
+                        ofMembers,
+                        known.roster(),
+                        replicator.status(),
+                        new PeerStatus(nodeId, true, own, askedMillis, 0, null),
+                        others);
         status = now;
         metrics.update(now);
-        alarms = view.alarms();
+        alarms = Stream.concat(view.alarms().stream(), standbyView.alarms().stream()).toList();
         replicas =
                 new ReplicaSet(
                         now.members().stream().map(NodeStatus::id).toList(),
@@ -627,8 +675,9 @@ public final class ClusterNode implements AutoCloseable {
                                 .toList());
         if (now.active() != before.active() && now.active() >= 0 && now.active() != nodeId) {
             LOG.info(
-                    "Node {} is passive; node {} is active in term {}",
+                    "Node {} is {}; node {} is active in term {}",
                     nodeId,
+                    known.isStandby() ? "a standby" : "passive",
                     now.active(),
                     now.term());
         }
@@ -636,13 +685,14 @@ public final class ClusterNode implements AutoCloseable {
                 .filter(it -> !before.warnings().contains(it))
                 .forEach(it -> LOG.warn("The configuration of {}", it));
         if (replicator.role() == Role.ACTIVE) {
-            Objects.requireNonNull(controller).check(now, own);
+            controller().check(now, own);
             replicator.preferSuccessors(now.warmNodes());
             registry.update(nodeId, own);
             peers.forEach(this::register);
         }
         monitor.check(logs, own, otherVoters(), replicas.inSync());
-        for (PeerStatus peer : peers) {
+        switches().check(storedRoster);
+        for (PeerStatus peer : others) {
             link().relayed().observe(peer.nodeId(), peer.reachable(), ReplicaMonitor.CHECK_NANOS);
         }
     }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.cluster;
 
+import io.mortise.kernel.cluster.member.NodeRole;
 import io.mortise.kernel.cluster.member.Standby;
 import io.mortise.spi.broker.NodeResources;
 
@@ -30,15 +31,45 @@ public record ClusterStatus(
         int featureLevel,
         int toleratedFailures,
         List<NodeStatus> members,
+        List<StandbyStatus> standbys,
         List<String> warnings) {
     public ClusterStatus {
         members = List.copyOf(members);
+        standbys = List.copyOf(standbys);
         warnings = List.copyOf(warnings);
     }
 
-    /** Returns true if a node votes and has caught up with the active node. */
+    ClusterStatus with(List<StandbyStatus> allStandbys, List<String> allWarnings) {
+        return new ClusterStatus(
+                active,
+                term,
+                firstIndex,
+                checkpointIndex,
+                featureLevel,
+                toleratedFailures,
+                members,
+                allStandbys,
+                allWarnings);
+    }
+
+    public @Nullable StandbyStatus standby(int nodeId) {
+        return standbys.stream().filter(it -> it.id() == nodeId).findFirst().orElse(null);
+    }
+
+    /** Returns the role of a member or a standby. A node that is not listed is opening. */
+    public String roleOf(int nodeId) {
+        StandbyStatus standby = standby(nodeId);
+        return members.stream()
+                .filter(it -> it.id() == nodeId)
+                .map(NodeStatus::role)
+                .findFirst()
+                .orElse(standby == null ? NodeRole.OPENING.text() : standby.role());
+    }
+
+    /** Returns true if a voter or a standby has caught up with the active node. */
     public boolean isInSync(int nodeId) {
-        return members.stream().anyMatch(it -> it.id() == nodeId && it.inSync());
+        return members.stream().anyMatch(it -> it.id() == nodeId && it.inSync())
+                || standbys.stream().anyMatch(it -> it.id() == nodeId && it.inSync());
     }
 
     /** Returns the passive nodes that are in sync and can take over without a replay. */

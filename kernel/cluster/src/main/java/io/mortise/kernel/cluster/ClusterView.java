@@ -69,21 +69,20 @@ final class ClusterView {
         alarms.clear();
         differences.clear();
         Map<Integer, PeerStatus> all = new HashMap<>();
-        all.put(nodeId, new PeerStatus(nodeId, true, own, 0, null));
+        all.put(nodeId, new PeerStatus(nodeId, true, own, 0, 0, null));
         peers.forEach(peer -> all.put(peer.nodeId(), peer));
         List<NodeStatus> members = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         List<Member> listed = roster.get();
         for (Member peer : listed) {
-            PeerStatus state =
-                    all.getOrDefault(
-                            peer.nodeId(), new PeerStatus(peer.nodeId(), false, null, 0, null));
+            PeerStatus state = all.getOrDefault(peer.nodeId(), PeerStatus.unknown(peer.nodeId()));
             NodeStatus member = describe(peer, state, group, nowNanos);
             members.add(member);
             addWarnings(peer.membership(), member, state, own, group, warnings);
-            if (joinWarning != null && peer.nodeId() == nodeId && !member.inSync()) {
-                warnings.addFirst(joinWarning);
-            }
+        }
+        if (joinWarning != null
+                && members.stream().noneMatch(it -> it.id() == nodeId && it.inSync())) {
+            warnings.addFirst(joinWarning);
         }
         warnings.addAll(NodeDifferences.plugins(all.values()));
         boolean hasActive =
@@ -123,6 +122,7 @@ final class ClusterView {
                 featureLevel,
                 hasActive ? Math.max(0, spare) : 0,
                 members,
+                List.of(),
                 warnings);
     }
 

@@ -66,7 +66,7 @@ public final class MemberStorage {
             return List.of();
         }
         List<String> users = new ArrayList<>();
-        for (PeerStatus peer : node.peers()) {
+        for (PeerStatus peer : node.peersAndStandbys()) {
             try {
                 String topic = ask(peer, engine, null).user();
                 if (topic != null) {

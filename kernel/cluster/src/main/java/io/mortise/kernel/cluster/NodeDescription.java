@@ -5,6 +5,7 @@ package io.mortise.kernel.cluster;
 
 import io.mortise.kernel.cluster.member.NodeInventory;
 import io.mortise.kernel.cluster.member.Standby;
+import io.mortise.kernel.cluster.member.StandbyReport;
 import io.mortise.spi.broker.Broker.Endpoint;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param lastFailure why the node left its cluster before this opening, or null if it has not
  * @param ready returns true while the node is active and ready to serve clients; must not block
  * @param standby must not block
+ * @param ofStandby supplies the report if the node is a standby; must not block
  */
 public record NodeDescription(
         String version,
@@ -32,7 +34,8 @@ public record NodeDescription(
         Supplier<Map<String, String>> settings,
         @Nullable String lastFailure,
         BooleanSupplier ready,
-        Supplier<Standby> standby) {
+        Supplier<Standby> standby,
+        Supplier<StandbyReport> ofStandby) {
     public NodeDescription {
 
         endpoints = List.copyOf(endpoints);

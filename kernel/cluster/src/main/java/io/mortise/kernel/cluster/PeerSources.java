@@ -20,21 +20,32 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /** The other nodes as the sources of a copy, reached over the peer link. Thread-safe. */
 final class PeerSources implements ReplicaCopy.Sources {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Members members;
+    private final BooleanSupplier hasCompleteData;
     private final Map<String, PeerClient> clients = new ConcurrentHashMap<>();
 
-    PeerSources(Members members) {
+    /**
+     * Creates the sources.
+     *
+     * @param hasCompleteData returns true if this node is a standby that could be promoted
+     */
+    PeerSources(Members members, BooleanSupplier hasCompleteData) {
+        this.hasCompleteData = hasCompleteData;
         this.members = members;
     }
 
     /** Prefers nodes without damage, and among those the one that has applied the most. */
     @Override
     public List<Integer> candidates() {
+        if (members.known().isStandby() && defersToOtherStandby()) {
+            return List.of();
+        }
         return members.peers().stream()
                 .filter(it -> it.reachable() && it.report() != null && report(it).copy() == null)
                 .filter(it -> members.known().roster().hasVoter(it.nodeId()))
@@ -43,6 +54,22 @@ final class PeerSources implements ReplicaCopy.Sources {
                                 .thenComparingLong(it -> -report(it).appliedIndex()))
                 .map(PeerStatus::nodeId)
                 .toList();
+    }
+
+    /** A standby cannot be promoted while it copies, so two of them take turns. */
+    private boolean defersToOtherStandby() {
+        for (PeerStatus other : members.standbys()) {
+            NodeReport report = other.currentReport();
+            if (report != null && report.ofStandby() != null && hasCompleteData.getAsBoolean()) {
+                boolean goesFirst =
+                        other.nodeId() < members.known().self().nodeId()
+                                && !report.role().isInGroup();
+                if (goesFirst || report.ofStandby().copying()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static NodeReport report(PeerStatus peer) {

@@ -73,11 +73,13 @@ final class ClusterViewTest {
                 plugins,
                 ReplicaHealth.GOOD,
                 new NodeInventory("", "", List.of(), Set.of(), List.of(), 0, 0, false, List.of()),
-                Standby.WARM);
+                Standby.WARM,
+                0,
+                null);
     }
 
     private static PeerStatus reachable(int id, String defaults) {
-        return new PeerStatus(id, true, report("passive", defaults), 0, null);
+        return new PeerStatus(id, true, report("passive", defaults), 0, 0, null);
     }
 
     private ClusterStatus statusAt(int seconds, long leaderIndex, long thirdIndex) {
@@ -116,7 +118,7 @@ final class ClusterViewTest {
 
     @Test
     void aDeposedNodeWhoseReportIsOutdatedIsNotShownAsActive() {
-        third = new PeerStatus(2, true, report("active", "equal"), 0, null);
+        third = new PeerStatus(2, true, report("active", "equal"), 0, 0, null);
 
         assertThat(statusAt(0, 5, 5).members())
                 .extracting(NodeStatus::role)
@@ -125,7 +127,7 @@ final class ClusterViewTest {
 
     @Test
     void damageOnAMemberIsAWarning() {
-        third = new PeerStatus(2, true, report("passive", "equal", "topic 'orders'"), 0, null);
+        third = new PeerStatus(2, true, report("passive", "equal", "topic 'orders'"), 0, 0, null);
 
         assertThat(statusAt(0, 5, 5).warnings())
                 .containsExactly(
@@ -141,11 +143,11 @@ final class ClusterViewTest {
         statusAt(20, 2000, 0);
         assertThat(view.alarms()).extracting(Alarm::name).containsExactly("replica-behind");
 
-        third = new PeerStatus(2, true, third.report(), 5_000, null);
+        third = new PeerStatus(2, true, third.report(), 0, 5_000, null);
         statusAt(21, 2000, 2000);
         assertThat(view.alarms()).extracting(Alarm::name).containsExactly("clock-skew");
 
-        third = new PeerStatus(2, false, null, 0, "it does not answer");
+        third = new PeerStatus(2, false, null, 0, 0, "it does not answer");
         view.update(
                 GroupStatus.UNKNOWN,
                 -1,
@@ -166,7 +168,7 @@ final class ClusterViewTest {
                 .asString()
                 .startsWith("node 2 differs from this node in topics.defaults");
 
-        third = new PeerStatus(2, false, third.report(), 0, "it does not answer");
+        third = new PeerStatus(2, false, third.report(), 0, 0, "it does not answer");
         ClusterStatus status = statusAt(1, 5, 5);
 
         assertThat(status.members().getLast())
@@ -200,6 +202,7 @@ final class ClusterViewTest {
                                 "equal",
                                 null,
                                 Set.of("storage-segment", "connector-file")),
+                        0,
                         0,
                         null);
 

@@ -44,8 +44,10 @@ final class FeatureLevelRaiserTest {
                         ReplicaHealth.GOOD,
                         new NodeInventory(
                                 "", "", List.of(), Set.of(), List.of(), 0, 0, false, List.of()),
-                        Standby.WARM);
-        return new PeerStatus(1, reachable, report, 0, null);
+                        Standby.WARM,
+                        0,
+                        null);
+        return new PeerStatus(1, reachable, report, 0, 0, null);
     }
 
     @Test

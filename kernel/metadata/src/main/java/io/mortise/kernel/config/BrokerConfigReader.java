@@ -24,6 +24,7 @@ public final class BrokerConfigReader {
 
     private enum Roles {
         ALL,
+        STANDBY,
         BROKER,
         JOURNAL
     }
@@ -89,6 +90,7 @@ public final class BrokerConfigReader {
         ClusterConfig cluster =
                 switch (roles) {
                     case ALL -> clusterReader.read(nodeId, carrier, listeners.values());
+                    case STANDBY -> clusterReader.readStandby(nodeId, carrier, listeners.values());
                     case BROKER -> clusterReader.readBrokerNode(connectorsRole(root));
                     case JOURNAL ->
                             clusterReader.readJournalNode(nodeId, carrier, listeners.values());
@@ -159,6 +161,9 @@ public final class BrokerConfigReader {
             }
             return Roles.JOURNAL;
         }
+        if (roles.equals(Set.of("standby"))) {
+            return Roles.STANDBY;
+        }
         if (!roles.equals(new TreeSet<>(ROLES))) {
             throw root.fault(
                     "roles",
@@ -166,7 +171,8 @@ public final class BrokerConfigReader {
                             + roles
                             + " is not allowed; allowed: "
                             + ROLES
-                            + ", [connectors], [broker, connectors], [broker] or [journal]");
+                            + ", [connectors], [broker, connectors], [broker], [journal] or"
+                            + " [standby]");
         }
         return Roles.ALL;
     }

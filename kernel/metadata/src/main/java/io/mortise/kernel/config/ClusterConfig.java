@@ -26,6 +26,7 @@ import java.util.List;
  * @param connectors {@link ConnectorsRole#NONE} unless this is a broker node with that role
  * @param journal null unless this node has only the role {@code journal}. {@code peers} are then
  *     the nodes of its group
+ * @param standby true if this node has the role {@code standby}
  */
 public record ClusterConfig(
         List<Peer> peers,
@@ -36,8 +37,10 @@ public record ClusterConfig(
         int brokerTimeoutSeconds,
         boolean brokerNode,
         ConnectorsRole connectors,
-        @Nullable Journal journal) {
+        @Nullable Journal journal,
+        boolean standby) {
     public static final int MAX_MEMBERS = 7;
+    public static final int MAX_STANDBYS = 2;
 
     /** The number of a journal node's group, and the members of the cluster that it serves. */
     public record Journal(int group, List<Peer> meta) {
@@ -68,13 +71,14 @@ public record ClusterConfig(
                 BROKER_TIMEOUT_SECONDS,
                 false,
                 ConnectorsRole.NONE,
-                null);
+                null,
+                false);
     }
 
     /** Returns the configuration of a broker node. */
     public static ClusterConfig ofBrokerNode(
             List<Peer> members, @Nullable String key, ConnectorsRole connectors) {
-        return new ClusterConfig(members, key, 0, 0, 0, 0, true, connectors, null);
+        return new ClusterConfig(members, key, 0, 0, 0, 0, true, connectors, null, false);
     }
 
     /** Formats an address as {@code host:port}, with an IPv6 address in brackets. */

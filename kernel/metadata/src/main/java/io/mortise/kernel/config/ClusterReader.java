@@ -29,6 +29,7 @@ final class ClusterReader {
 
     private final Section section;
     private String listKey = "peers";
+    private boolean standby;
 
     ClusterReader(Section section) {
         this.section = section;
@@ -58,6 +59,17 @@ final class ClusterReader {
                 "maxRaftLogBytes",
                 "copyBytesPerSecond");
         return readRaftGroup(nodeId, carrier, listeners, null);
+    }
+
+    /** Returns the settings of a node that has the role {@code standby}. */
+    ClusterConfig readStandby(int nodeId, Carrier carrier, Collection<ListenerConfig> listeners)
+            throws ConfigException {
+        standby = true;
+        ClusterConfig config = read(nodeId, carrier, listeners);
+        if (config == null) {
+            throw fault("is required on a standby: list the members and this node as id@host:port");
+        }
+        return config;
     }
 
     /** Returns the settings of a node that has only the role {@code journal}. */
@@ -129,7 +141,8 @@ final class ClusterReader {
                         "brokerTimeoutSeconds", ClusterConfig.BROKER_TIMEOUT_SECONDS, 2, 300),
                 false,
                 ConnectorsRole.NONE,
-                journal);
+                journal,
+                standby);
     }
 
     /**
@@ -165,6 +178,12 @@ final class ClusterReader {
         List<Peer> peers = new ArrayList<>();
         for (String text : section.list("peers", List.of())) {
             peers.add(peer(text));
+        }
+        if (standby && peers.size() > 1) {
+            return peers;
+        }
+        if (standby) {
+            throw fault("must list the members and this standby as id@host:port");
         }
         if (peers.size() < 3 || peers.size() > ClusterConfig.MAX_MEMBERS) {
             throw fault(

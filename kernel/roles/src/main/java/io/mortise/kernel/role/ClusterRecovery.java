@@ -3,10 +3,13 @@
 
 package io.mortise.kernel.role;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.broker.BrokerOptions;
 import io.mortise.kernel.broker.OrderClockFile;
 import io.mortise.kernel.cluster.ClusterFolder;
 import io.mortise.kernel.cluster.group.GroupLog.Position;
+import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.cluster.member.ActiveNodeSearch;
 import io.mortise.kernel.cluster.member.KnownMembers;
 import io.mortise.kernel.cluster.ratis.RaftFolder;
@@ -18,9 +21,13 @@ import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.SmallFile;
+import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.LocalCarrier;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.RemoteClaims;
 import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.partition.file.EpochFloor;
 import io.mortise.kernel.runtime.DiskFileLayer;
@@ -32,17 +39,33 @@ import io.mortise.spi.RefusedException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Turns a stopped member's data directory into a single node's, after its cluster has lost its
- * majority. May be repeated after a crash.
+ * Turns the data directory of a stopped member or standby into a single node's, as after the loss
+ * of the majority. May be repeated after a crash.
  */
 final class ClusterRecovery {
     private static final int MAGIC = 0x4D524356; // "MRCV"
 
+    private enum Mode {
+        /** Only describes the Raft log. */
+        INSPECT,
+        RECOVER,
+        /** The running standby has found that the members do not serve. */
+        PROMOTE,
+        /** Likewise, and it has every entry. */
+        SWITCH,
+        /** The directory is a copy of a standby's, and the members still serve. */
+        DRILL
+    }
+
     private final BrokerOptions options;
+    private final Mode mode;
     private final ClusterConfig config;
     private final DiskFileLayer files;
     private final String where;
@@ -55,8 +78,16 @@ final class ClusterRecovery {
     private Position checkpoint = Position.NONE;
     private Position last = Position.NONE;
 
-    private ClusterRecovery(BrokerOptions options, ClusterConfig config) throws IOException {
+    /** True if another site may run the connectors, or the systems behind them may be lost. */
+    private boolean pausesConnectors;
+
+    /** True if another broker goes on using the object store. */
+    private boolean leavesStore;
+
+    private ClusterRecovery(BrokerOptions options, ClusterConfig config, Mode mode)
+            throws IOException {
         this.options = options;
+        this.mode = mode;
         this.config = config;
         this.files = new DiskFileLayer(options.data());
         this.where = files.root().toString();
@@ -69,6 +100,33 @@ final class ClusterRecovery {
      * @throws RefusedException with that description if {@code force} is false
      */
     static String run(BrokerOptions options, boolean force)
+            throws IOException, InterruptedException {
+        return run(options, force ? Mode.RECOVER : Mode.INSPECT);
+    }
+
+    /** Recovers the data of a standby that is being promoted. */
+    static String ofStandby(BrokerOptions options, boolean planned)
+            throws IOException, InterruptedException {
+        return run(options, planned ? Mode.SWITCH : Mode.PROMOTE);
+    }
+
+    /** Recovers a copy of a standby's data, so that it can run beside its cluster. */
+    static String forDrill(BrokerOptions options) throws IOException, InterruptedException {
+        return run(options, Mode.DRILL);
+    }
+
+    /** Reads the members of a locked data directory. */
+    static KnownMembers members(BrokerOptions options, DiskFileLayer data) throws IOException {
+        ClusterConfig config = requireNonNull(options.config().cluster());
+        return KnownMembers.open(
+                config.peers(),
+                options.config().nodeId(),
+                config.standby(),
+                data.below(ClusterFolder.NAME),
+                SystemRandom.secure());
+    }
+
+    private static String run(BrokerOptions options, Mode mode)
             throws IOException, InterruptedException {
         ClusterConfig config = options.config().cluster();
         if (config == null) {
@@ -85,10 +143,10 @@ final class ClusterRecovery {
                             + config.journal().group()
                             + "' on a member");
         }
-        return new ClusterRecovery(options, config).run(force);
+        return new ClusterRecovery(options, config, mode).recover();
     }
 
-    private String run(boolean force) throws IOException, InterruptedException {
+    private String recover() throws IOException, InterruptedException {
         boolean member = DataDirectory.isOfMember(files, where);
         if (!member && !marker.exists()) {
             throw new RefusedException(
@@ -98,7 +156,7 @@ final class ClusterRecovery {
         try (DataDirectory _ = lock()) {
             description = inspect();
         }
-        if (!force) {
+        if (mode == Mode.INSPECT) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     description
@@ -130,12 +188,16 @@ final class ClusterRecovery {
     private String inspect() throws IOException {
         int nodeId = options.config().nodeId();
         if (!ClusterFolder.hasMembers(files)) {
-            requireNoActiveNode(config.peers());
+            requireNoActiveNode(config.peers(), Set.of());
             return "node " + nodeId + " has no Raft log";
         }
         DiskFileLayer folder = files.below(ClusterFolder.NAME);
-        KnownMembers known = KnownMembers.open(config.peers(), nodeId, folder, random);
-        requireNoActiveNode(known.addresses().values());
+        KnownMembers known = members(options, files);
+        leavesStore = mode == Mode.DRILL || known.isSuperseded();
+        pausesConnectors = leavesStore || known.isStandby();
+        if (mode == Mode.INSPECT || mode == Mode.RECOVER || !known.isStandby()) {
+            requireNoActiveNode(known.addresses().values(), known.founders());
+        }
         var stored = new CheckpointFile(folder);
         if (stored.hasUnfinishedCopy()) {
             throw new RefusedException(
@@ -168,9 +230,17 @@ final class ClusterRecovery {
                                 : "");
     }
 
-    private void requireNoActiveNode(Collection<Peer> peers) throws IOException {
-        Peer active = ActiveNodeSearch.find(peers, ConfiguredKey.load(options));
-        if (active != null && !marker.exists()) {
+    private void requireNoActiveNode(Collection<Peer> peers, Set<MemberId> founders)
+            throws IOException {
+        if (marker.exists()) {
+            return;
+        }
+        if (mode == Mode.DRILL) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST, "a drill needs a copy of a standby's data directory");
+        }
+        Peer active = ActiveNodeSearch.find(peers, founders, ConfiguredKey.load(options));
+        if (active != null) {
             throw new RefusedException(
                     Reason.IN_USE,
                     "node %s is active, so the cluster has a majority and needs no recovery. Start this node; a lost disk is replaced by starting its node empty"
@@ -208,11 +278,33 @@ final class ClusterRecovery {
                         .reserveAtLeast(Math.toIntExact(last.term() + RestoreMark.EPOCH_MARGIN));
         try (var scheduler = new VirtualThreadScheduler("mortise-recover");
                 var metadata = Metadata.open(LocalCarrier.open(files), scheduler, random)) {
-            metadata.change(image -> new Metadata.Change<>(RestoreMark.records(image, epoch), true))
+            metadata.change(image -> new Metadata.Change<>(detachment(image, epoch), true))
                     .toCompletableFuture()
                     .join();
             return !JournalGroup.present(metadata.image()).isEmpty();
         }
+    }
+
+    private List<MetadataRecord> detachment(MetadataImage image, int epoch) {
+        List<MetadataRecord> records =
+                new ArrayList<>(RestoreMark.records(image, epoch, mode == Mode.SWITCH));
+        for (ConnectorDefinition it : image.connectors().values()) {
+            if (pausesConnectors && !it.paused()) {
+                records.add(
+                        new MetadataRecord.ConnectorPut(
+                                it.name(),
+                                it.tenant().name(),
+                                it.plugin(),
+                                it.topics(),
+                                it.settings(),
+                                /* paused= */ true));
+            }
+        }
+        if (leavesStore) {
+            // Without its claims, the broker is fenced, and only reads from the store.
+            records.add(new RemoteClaims(List.of(), false, 0, 0).toRecord());
+        }
+        return records;
     }
 
     /** A node that joins no group gets no role, and the replay itself reports a log that fails. */

@@ -91,7 +91,8 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                     AlarmKind.REPLICA_BEHIND,
                     AlarmKind.REPLICA_DAMAGED,
                     AlarmKind.SLOW_DISK,
-                    AlarmKind.CLOCK_SKEW);
+                    AlarmKind.CLOCK_SKEW,
+                    AlarmKind.STANDBY_BEHIND);
 
     private enum State {
         /** The metadata and the logs are open. The node has no port. */
@@ -245,7 +246,13 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
      */
     CompletionStage<Void> connect(@Nullable String lastFailure) throws IOException {
         requireNoRecovery();
-        CompletionStage<Void> entered = cluster.connect(node.logs(), describe(lastFailure));
+        var shared = closings.add(new SharedSettings(node, cluster), SharedSettings::close);
+        var assessment =
+                closings.add(
+                        new StandbyAssessment(node, cluster, shared::inventory),
+                        StandbyAssessment::close);
+        CompletionStage<Void> entered =
+                cluster.connect(node.logs(), describe(lastFailure, shared, assessment));
         ClusterBundlePeers.serve(
                 cluster.link(), bundles(), core.environment().scheduler()::execute);
         MemberRelay relay =
@@ -259,6 +266,8 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                                 this::isReady),
                         MemberRelay::close);
         connected = new Connected(relay, new PassiveServices(node, cluster, relay, closings));
+        new PromotionRoute(cluster, assessment, core.environment())
+                .addTo(passive().administration());
         transitionTo(State.CONNECTED);
         cluster.removal().thenAccept(exit::complete);
         if (journal != null) {
@@ -272,7 +281,8 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         return exit;
     }
 
-    private NodeDescription describe(@Nullable String lastFailure) {
+    private NodeDescription describe(
+            @Nullable String lastFailure, SharedSettings shared, StandbyAssessment assessment) {
         List<Endpoint> endpoints =
                 new ConfiguredListeners(options, options.config())
                         .plannedEndpoints().stream()
@@ -282,7 +292,6 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                                                         || it.listener()
                                                                 .equals(ListenerConfig.ADMIN))
                                 .toList();
-        var shared = closings.add(new SharedSettings(node, cluster), SharedSettings::close);
         return new NodeDescription(
                 version(),
                 shared::inventory,
@@ -290,7 +299,8 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
                 shared::digests,
                 lastFailure,
                 node.readiness()::ready,
-                this::standby);
+                this::standby,
+                assessment::report);
     }
 
     private Standby standby() {
@@ -318,7 +328,8 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
             return false;
         }
         transitionTo(State.JOINED);
-        if (journal != null) {
+        // A promotion reopens the node, which would discard the followed state.
+        if (journal != null || cluster.members().isStandby()) {
             return true;
         }
         followState();

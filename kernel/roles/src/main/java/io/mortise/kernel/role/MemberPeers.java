@@ -82,17 +82,20 @@ record MemberPeers(ClusterNode cluster) implements ClusterPeers {
                 .anyMatch(it -> it != null && it.inventory().remoteClaimed());
     }
 
-    /** A majority includes a node that agreed to the last import. */
+    /**
+     * A majority includes a node that agreed to the last import. A promoted standby imports too.
+     */
     @Override
     public boolean sharesUsersFile(UsersFile file) {
         List<String> others =
-                cluster.peers().stream()
+                cluster.peersAndStandbys().stream()
                         .filter(PeerStatus::reachable)
                         .map(PeerStatus::report)
                         .filter(Objects::nonNull)
                         .map(it -> it.inventory().users())
                         .toList();
-        return others.size() >= cluster.size() / 2
+        return cluster.peers().stream().filter(it -> it.currentReport() != null).count()
+                        >= cluster.size() / 2
                 && others.stream().allMatch(file.digest()::equals);
     }
 }

@@ -142,6 +142,7 @@ final class MemberRelay implements AutoCloseable {
         if (active) {
             storeProtocols(protocols);
         } else if (protocols != null
+                && !cluster.members().isStandby()
                 && (!protocols.equals(opened) || ++checks % CHECKS_PER_RETRY == 0)) {
             opened = protocols;
             relay.greetWith(greetings(protocols));

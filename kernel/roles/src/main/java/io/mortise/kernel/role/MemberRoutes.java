@@ -51,6 +51,7 @@ final class MemberRoutes {
                 DESCRIBE,
                 _ -> describe(broker.clusterId(), broker.self(), metadata.image(), member));
         router.route("DELETE", ClusterRoutes.MEMBER_PATH, ALTER, call -> remove(call, member));
+        PromotionRoute.addRefusal(router);
     }
 
     /** Adds the route by which a member that is not active shows its own view of its cluster. */

@@ -5,6 +5,8 @@ package io.mortise.kernel.role;
 
 import io.mortise.kernel.broker.BrokerOptions;
 import io.mortise.kernel.broker.RunningNode;
+import io.mortise.kernel.cluster.SiteSwitches;
+import io.mortise.kernel.cluster.member.Predecessor;
 import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.runtime.DedicatedThreads;
@@ -61,6 +63,10 @@ final class MemberSupervisor implements RunningNode {
 
     private record Copied() implements Event {}
 
+    private record Yielded() implements Event {}
+
+    private record Promoted(Predecessor predecessor) implements Event {}
+
     private record Stop() implements Event {}
 
     /** The events of one opening. Those that arrive after it has been closed are never read. */
@@ -85,7 +91,6 @@ final class MemberSupervisor implements RunningNode {
 
     private final BrokerOptions options;
     private final int nodeId;
-    private final ReplicaFaults faults = new ReplicaFaults();
     private final Clock clock;
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private final CountDownLatch stop = new CountDownLatch(1);
@@ -93,6 +98,7 @@ final class MemberSupervisor implements RunningNode {
     private volatile MemberLifecycle current;
 
     // Used only by the supervising thread.
+    private ReplicaFaults faults = new ReplicaFaults();
     private boolean hasJoined;
     private long delayMillis;
     private @Nullable String lastFailure;
@@ -110,6 +116,7 @@ final class MemberSupervisor implements RunningNode {
         this.options = options;
         this.clock = options.clock();
         this.nodeId = options.config().nodeId();
+        new StandbyPromotion(options).resume();
         this.current = open();
         DedicatedThreads.start("mortise-cluster", this::run);
     }
@@ -137,6 +144,9 @@ final class MemberSupervisor implements RunningNode {
                                                     ? new Entered()
                                                     : new Refused(failure)));
             opened.exit().thenAccept(it -> fresh.queue.add(new Refused(it.asException())));
+            SiteSwitches switches = opened.cluster().switches();
+            switches.yielding().thenRun(() -> fresh.queue.add(new Yielded()));
+            switches.promotion().thenAccept(it -> fresh.queue.add(new Promoted(it)));
             return opened;
         } catch (IOException | RuntimeException failed) {
             opened.close();
@@ -179,6 +189,18 @@ final class MemberSupervisor implements RunningNode {
                 }
                 case Copied _ -> {
                     closeAfter("it has completed a copy");
+                    return true;
+                }
+                case Yielded _ -> {
+                    lastFailure = "its cluster switches to a standby";
+                    delayMillis = 0;
+                    current.close();
+                    return true;
+                }
+                case Promoted it -> {
+                    closeAfter("it has been promoted");
+                    new StandbyPromotion(options).run(it.predecessor());
+                    faults = new ReplicaFaults();
                     return true;
                 }
                 case Entered _ -> why = join();
@@ -238,9 +260,13 @@ final class MemberSupervisor implements RunningNode {
     /** Returns null on success, and otherwise the reason to reopen the node. */
     private @Nullable String activate(long term) throws InterruptedException {
         long electedNanos = clock.nanoTime();
-        LOG.info("Node {} is elected in term {} and starts serving clients", nodeId, term);
-        SoftHeapLimit.expectRecovery();
         try {
+            if (!current.cluster().switches().mayServe()) {
+                LOG.info("Node {} is elected, but leaves the clients to another site", nodeId);
+                return null;
+            }
+            LOG.info("Node {} is elected in term {} and starts serving clients", nodeId, term);
+            SoftHeapLimit.expectRecovery();
             current.activate();
         } catch (IOException | RuntimeException failed) {
             if (Stages.cause(failed) instanceof RefusedException refused

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The role of a cluster's member that does not serve clients.
+ * The role of a standby, or of a cluster's member that does not serve clients.
  *
  * @param relaying returns true once this node has opened the listeners that it relays
  * @param ownHealth supplies this node's alarms
@@ -52,11 +52,7 @@ record PassiveAdministration(
 
     @Override
     public String name() {
-        return member.status().members().stream()
-                .filter(it -> it.id() == nodeId())
-                .map(ClusterStatus.NodeStatus::role)
-                .findFirst()
-                .orElse("opening");
+        return member.status().roleOf(nodeId());
     }
 
     @Override
@@ -75,6 +71,9 @@ record PassiveAdministration(
     }
 
     private List<String> waitingFor() {
+        if (member.members().isStandby()) {
+            return List.of("this node is a standby, which serves no clients");
+        }
         try {
             int active = activeNode();
             if (!member.isReady(active)) {

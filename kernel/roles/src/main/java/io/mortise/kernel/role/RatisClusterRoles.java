@@ -46,6 +46,11 @@ public final class RatisClusterRoles implements ClusterRoles {
     }
 
     @Override
+    public String recoverForDrill(BrokerOptions options) throws IOException, InterruptedException {
+        return ClusterRecovery.forDrill(options);
+    }
+
+    @Override
     public MetadataLog openMetadataGroup(NodeRuntime runtime, DataDirectory directory)
             throws IOException {
         return RatisCarrier.open(

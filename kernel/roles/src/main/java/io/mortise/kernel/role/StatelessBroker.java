@@ -6,6 +6,7 @@ package io.mortise.kernel.role;
 import io.mortise.kernel.cluster.ActiveNodeLink;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.session.BorrowedSessions;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -70,6 +71,11 @@ record StatelessBroker(
     @Override
     public String protocolOf(String listener) {
         return listeners.protocolOf(listener);
+    }
+
+    @Override
+    public long firstIntactProducerId() {
+        return RestoreMark.firstIntactProducerId(link.metadata().image());
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class AlarmFindings {
             case "no-leader",
                     "member-down",
                     "replica-behind",
+                    "standby-behind",
                     "replica-damaged",
                     "slow-disk",
                     "clock-skew" ->

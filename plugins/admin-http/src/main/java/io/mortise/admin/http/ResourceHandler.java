@@ -178,6 +178,11 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         List<String> waitingFor = health.waitingFor();
         if (path.equals(IN_SYNC) && administration.awaitsFounder()) {
             good = true;
+        } else if (path.equals(IN_SYNC)
+                && "standby".equals(administration.role())
+                && administration.isInSync()) {
+            good = true;
+            waitingFor = List.of();
         } else if (good && path.equals(IN_SYNC) && !administration.isInSync()) {
             good = false;
             waitingFor = List.of("this node has not caught up with the active node");

@@ -37,7 +37,7 @@ final class Admissions {
     /** Returns why a node is refused, with the remedy, or null if it may be admitted. */
     @Nullable String consider(Application application, DirectoryContents own) {
         Member member = application.member();
-        if (known.roster().contains(member.id())) {
+        if (known.roster().contains(member.id()) || known.roster().siteSwitch() != null) {
             return null;
         }
         String refusal = refusal(application, own);
@@ -60,7 +60,7 @@ final class Admissions {
         Member member = application.member();
         Roster roster = known.roster();
         Member present = roster.find(member.nodeId());
-        if (!fits(application.contents(), own)) {
+        if (!fits(application.contents(), own) && !returns(application)) {
             return "its data directory holds data that is not this cluster's. Start it with an"
                     + " empty data directory and empty logs.directories";
         }
@@ -75,11 +75,30 @@ final class Admissions {
             return "its nodeId belongs to %s. Use that address, or a nodeId that the cluster has not had"
                     .formatted(ClusterConfig.format(expected));
         }
-        if (present == null && roster.members().size() >= ClusterConfig.MAX_MEMBERS) {
-            return "the cluster has %d members, which is the limit. Remove one first"
-                    .formatted(ClusterConfig.MAX_MEMBERS);
+        boolean standby = member.membership() == Membership.STANDBY;
+        if (present != null && standby != (present.membership() == Membership.STANDBY)) {
+            return "its nodeId belongs to a %s. Correct its roles, or remove that node first"
+                    .formatted(standby ? "member" : "standby");
+        }
+        if (!standby && roster.precedes(member.peer())) {
+            return "it belonged to the cluster whose standby was promoted. Give it 'roles:"
+                    + " [standby]', or another nodeId to make it a voter";
+        }
+        if (present == null && !MemberChanges.hasRoom(roster, member)) {
+            return "the cluster has %d %s, which is the limit. Remove one first"
+                    .formatted(
+                            standby ? ClusterConfig.MAX_STANDBYS : ClusterConfig.MAX_MEMBERS,
+                            standby ? "standbys" : "members");
         }
         return null;
+    }
+
+    /** After a planned switch, the data of the earlier cluster is a prefix of this one's. */
+    private boolean returns(Application application) {
+        Predecessor predecessor = known.roster().predecessor();
+        return predecessor != null
+                && application.member().listing().equals(predecessor.returning())
+                && predecessor.group().equals(application.contents().group());
     }
 
     /** A copy continues logs without comparing them, so they must be a prefix of the cluster's. */

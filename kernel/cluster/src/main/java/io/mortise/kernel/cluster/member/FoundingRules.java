@@ -7,7 +7,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.cluster.member.DirectoryContents.Owner;
-import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,19 +37,19 @@ record FoundingRules(MemberId self, List<Peer> configured) {
 
     /** Returns {@code cluster.peers} as it appears in a {@link StatusResponse}. */
     List<String> peers() {
-        return configured.stream()
-                .map(peer -> ClusterConfig.format(peer).toLowerCase(Locale.ROOT))
-                .toList();
+        return configured.stream().map(Member::listing).toList();
     }
 
     /**
      * Returns null if this node must wait.
      *
+     * @param standby true if this node applies as a standby
      * @param mayFound false if a cluster may exist that has not answered
      * @param responses the current responses, by the id of the node that was asked
      * @throws RefusedException if this node must not join
      */
-    @Nullable Entrance decide(Owner own, boolean mayFound, Map<Integer, StatusResponse> responses) {
+    @Nullable Entrance decide(
+            Owner own, boolean standby, boolean mayFound, Map<Integer, StatusResponse> responses) {
         List<StatusResponse> answers =
                 responses.entrySet().stream()
                         .filter(it -> it.getValue().nodeId() == it.getKey())
@@ -60,9 +58,9 @@ record FoundingRules(MemberId self, List<Peer> configured) {
         List<StatusResponse> members =
                 answers.stream().filter(it -> !it.members().isEmpty()).toList();
         if (!members.isEmpty()) {
-            return join(own, members);
+            return join(own, standby, members);
         }
-        if (!mayFound) {
+        if (standby || !mayFound) {
             return null;
         }
         Map<Integer, StatusResponse> listed = new TreeMap<>(responses);
@@ -74,7 +72,7 @@ record FoundingRules(MemberId self, List<Peer> configured) {
         return found(own, answers.stream().filter(it -> listed.containsKey(it.nodeId())).toList());
     }
 
-    private @Nullable Entrance join(Owner own, List<StatusResponse> members) {
+    private @Nullable Entrance join(Owner own, boolean standby, List<StatusResponse> members) {
         for (StatusResponse response : members) {
             Roster roster = response.roster();
             if (own == Owner.SINGLE_NODE) {
@@ -86,6 +84,11 @@ record FoundingRules(MemberId self, List<Peer> configured) {
                     || (roster != null && roster.contains(self))) {
                 return new Entrance(response.members(), roster);
             }
+            if (!standby && roster != null && listsOnlyStandbysOf(roster)) {
+                throw refusal(
+                        "cluster.peers lists a standby, but no member of its cluster. Promote that"
+                                + " node before you add others to its site");
+            }
             if (response.refusal() != null) {
                 throw refusal(
                         "the active node %d does not admit node %d: %s"
@@ -95,9 +98,20 @@ record FoundingRules(MemberId self, List<Peer> configured) {
         return null;
     }
 
+    private boolean listsOnlyStandbysOf(Roster roster) {
+        List<Integer> listed = configured.stream().map(Peer::id).toList();
+        return roster.standbys().stream().anyMatch(it -> listed.contains(it.nodeId()))
+                && roster.members().stream().noneMatch(it -> listed.contains(it.nodeId()));
+    }
+
     private @Nullable Entrance found(Owner own, List<StatusResponse> answers) {
         Map<Integer, String> directories = new HashMap<>(Map.of(self.nodeId(), self.directoryId()));
         for (StatusResponse answer : answers) {
+            if (answer.report() != null && answer.report().ofStandby() != null) {
+                throw refusal(
+                        "node %d is a standby, which founds no cluster. Remove it from cluster.peers of the members"
+                                .formatted(answer.nodeId()));
+            }
             Owner other = answer.contents().owner();
             if (own == Owner.SINGLE_NODE && other != Owner.NOBODY) {
                 throw refusal(

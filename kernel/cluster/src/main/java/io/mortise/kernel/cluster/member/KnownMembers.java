@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * The members as this node knows them from its files, its configuration and other nodes. An address
- * in {@code cluster.peers} overrides a stored one. Thread-safe; only {@link #open}, {@link #enter}
- * and {@link #save} block, and one thread at a time calls those.
+ * in {@code cluster.peers} overrides a stored one. Thread-safe; only the methods that declare an
+ * {@link IOException} block, and one thread at a time calls those.
  */
 public final class KnownMembers {
     private static final UUID NO_GROUP = new UUID(0, 0);
@@ -41,40 +41,82 @@ public final class KnownMembers {
     private volatile @Nullable Roster newest;
 
     private volatile Roster current;
+    private volatile boolean superseded;
     private long savedVersion;
 
-    private KnownMembers(List<Peer> configured, int nodeId, MemberStore store) throws IOException {
+    private KnownMembers(List<Peer> configured, int nodeId, boolean standby, MemberStore store)
+            throws IOException {
         this.configured = configured;
         this.store = store;
         this.self =
                 Member.of(
                         requireNonNull(configured(nodeId)),
                         store.directoryId(),
-                        Membership.JOINING);
+                        standby ? Membership.STANDBY : Membership.JOINING);
+        this.superseded = store.isSuperseded();
         Roster stored = hasEntered() ? store.readRoster() : null;
         if (stored != null && stored.group().equals(MemberId.groupOf(founders()))) {
             this.newest = stored;
             this.savedVersion = stored.version();
         }
         this.current = resolve();
+        if (hasEntered() && !isRemoved() && isStandby() != standby && !hasSwitchedRole()) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    (standby
+                                    ? "this data directory belongs to a member, but roles is"
+                                            + " [standby]"
+                                    : "this data directory belongs to a standby, but roles is not"
+                                            + " [standby]")
+                            + ". To change a node's role, remove it from the cluster and start it"
+                            + " empty; to let a standby serve, see 'mortise cluster promote"
+                            + " --help'");
+        }
+    }
+
+    /** Returns true if a promotion has given this node its role. */
+    private boolean hasSwitchedRole() {
+        return isStandby()
+                ? current.demotes(self)
+                : current.predecessor() != null && founders().equals(Set.of(self.id()));
     }
 
     /**
      * Reads this node's identity and members, and stores a new identity if it has none.
      *
+     * @param standby true if the node has the role {@code standby}
      * @param files the existing directory {@code cluster} of the data directory
      * @throws RefusedException if a file is damaged or contradicts the configuration
      */
     public static KnownMembers open(
-            List<Peer> configured, int nodeId, FileLayer files, RandomGenerator random)
+            List<Peer> configured,
+            int nodeId,
+            boolean standby,
+            FileLayer files,
+            RandomGenerator random)
             throws IOException {
-        return new KnownMembers(configured, nodeId, MemberStore.open(files, nodeId, random));
+        return new KnownMembers(
+                configured, nodeId, standby, MemberStore.open(files, nodeId, random));
     }
 
-    /** Returns this node, which counts as joining while no roster has it. */
+    /** Returns this node, which counts as joining or as a standby while no roster has it. */
     public Member self() {
         Member listed = current.find(self.nodeId());
         return listed != null && listed.id().equals(self.id()) ? listed : self;
+    }
+
+    public boolean isStandby() {
+        return self().membership() == Membership.STANDBY;
+    }
+
+    /** Returns true if this node has learnt that a standby of its cluster was promoted. */
+    public boolean isSuperseded() {
+        return superseded;
+    }
+
+    void markSuperseded() throws IOException {
+        store.markSuperseded();
+        superseded = true;
     }
 
     /** Returns true once this directory has founded a cluster or has been admitted to one. */
@@ -114,11 +156,11 @@ public final class KnownMembers {
         return hasEntered() ? newest : null;
     }
 
-    /** Returns the address of every member and of every configured node, by node id. */
+    /** Returns the address of every listed and of every configured node, by node id. */
     public Map<Integer, Peer> addresses() {
         Map<Integer, Peer> all = new TreeMap<>();
-        current.members().forEach(it -> all.put(it.nodeId(), it.peer()));
-        configured.forEach(it -> all.put(it.id(), it));
+        current.nodes().forEach(it -> all.put(it.nodeId(), it.peer()));
+        configured.stream().filter(it -> !current.precedes(it)).forEach(it -> all.put(it.id(), it));
         return all;
     }
 
@@ -130,6 +172,20 @@ public final class KnownMembers {
             newest = roster;
             current = resolve();
         }
+    }
+
+    /** Makes the directory of a promoted standby the only member of a new group. May block. */
+    public void succeed(Predecessor predecessor) throws IOException {
+        // A node of the earlier cluster adopts the roster with the higher version.
+        enter(
+                Map.of(self.nodeId(), self.directoryId()),
+                new Roster(
+                        MemberId.groupOf(Set.of(self.id())),
+                        predecessor.version() + 1,
+                        List.of(self.with(Membership.VOTER)),
+                        List.of(),
+                        null,
+                        predecessor));
     }
 
     /** Makes this directory a member of a group for good. */
@@ -177,14 +233,12 @@ public final class KnownMembers {
                             configured.stream()
                                     .map(it -> Member.of(it, "", Membership.VOTER))
                                     .toList())
-                    .with(self.with(Membership.VOTER));
+                    .with(self.membership().isJoining() ? self.with(Membership.VOTER) : self);
         }
-        var resolved =
-                new Roster(
-                        known.group(),
-                        known.version(),
-                        known.members().stream().map(this::atConfiguredAddress).toList());
-        return hasEntered() ? resolved : resolved.with(self);
+        Roster resolved = known.map(it -> atConfiguredAddress(it, known));
+        return hasEntered()
+                ? resolved
+                : resolved.with(known.demotes(self) ? self.with(Membership.STANDBY) : self);
     }
 
     private Member founder(MemberId id) {
@@ -198,9 +252,11 @@ public final class KnownMembers {
         return Member.of(peer, id.directoryId(), Membership.VOTER);
     }
 
-    private Member atConfiguredAddress(Member member) {
+    private Member atConfiguredAddress(Member member, Roster roster) {
         Peer peer = configured(member.nodeId());
-        return peer == null ? member : Member.of(peer, member.directoryId(), member.membership());
+        return peer == null || roster.precedes(peer)
+                ? member
+                : Member.of(peer, member.directoryId(), member.membership());
     }
 
     private @Nullable Peer configured(int nodeId) {

@@ -7,6 +7,8 @@ import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 
+import java.util.Locale;
+
 /**
  * A member of the cluster: a node together with its data directory.
  *
@@ -28,6 +30,15 @@ public record Member(int nodeId, String directoryId, String host, int port, Memb
 
     static Member of(Peer peer, String directoryId, Membership membership) {
         return new Member(peer.id(), directoryId, peer.host(), peer.port(), membership);
+    }
+
+    /** Returns the node as it is written in {@code cluster.peers}, in lower case. */
+    String listing() {
+        return listing(peer());
+    }
+
+    static String listing(Peer peer) {
+        return ClusterConfig.format(peer).toLowerCase(Locale.ROOT);
     }
 
     Peer peer() {

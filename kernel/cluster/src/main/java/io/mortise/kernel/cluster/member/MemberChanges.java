@@ -46,23 +46,31 @@ public record MemberChanges(
     /** Returns the step that admits a node, or null if it must wait. */
     public @Nullable StoreRoster admit(Member applicant) {
         Member present = roster.find(applicant.nodeId());
+        boolean standby = applicant.membership() == Membership.STANDBY;
         if (present == null
-                ? roster.members().size() >= ClusterConfig.MAX_MEMBERS
+                ? !hasRoom(roster, applicant)
                 : present.membership() == Membership.LEAVING
+                        || standby != (present.membership() == Membership.STANDBY)
                         || present.id().equals(self)
                         || present.id().equals(applicant.id())) {
             return null;
         }
-        Membership membership =
+        Membership ofMember =
                 present == null || present.membership() == Membership.JOINING
                         ? Membership.JOINING
                         : Membership.REPLACING;
         return new StoreRoster(
-                roster.with(applicant.with(membership)),
+                roster.with(standby ? applicant : applicant.with(ofMember)),
                 "Node "
                         + applicant.nodeId()
                         + " is admitted with the data directory "
                         + applicant.directoryId());
+    }
+
+    static boolean hasRoom(Roster roster, Member applicant) {
+        return applicant.membership() == Membership.STANDBY
+                ? roster.standbys().size() < ClusterConfig.MAX_STANDBYS
+                : roster.members().size() < ClusterConfig.MAX_MEMBERS;
     }
 
     /**
@@ -76,6 +84,9 @@ public record MemberChanges(
             throw new RefusedException(
                     Reason.UNKNOWN_RESOURCE,
                     "node " + nodeId + " is not a member; see 'mortise cluster status'");
+        }
+        if (member.membership() == Membership.STANDBY) {
+            return new StoreRoster(roster.without(nodeId), "Node " + nodeId + " is removed");
         }
         Set<MemberId> remaining = votersThat(it -> isWanted(it) && !it.equals(member.id()));
         if (voters.ids().contains(member.id()) && remaining.size() < MIN_VOTERS) {

@@ -36,6 +36,7 @@ final class MemberStore {
     private final SmallFile membersFile;
     private final SmallFile rosterFile;
     private final SmallFile removedFile;
+    private final SmallFile supersededFile;
     private final String directoryId;
     private volatile Map<Integer, String> members;
 
@@ -46,6 +47,7 @@ final class MemberStore {
             Map<Integer, String> members) {
         this.rosterFile = new SmallFile(files, "", "roster", ROSTER_MAGIC, VERSION);
         this.removedFile = new SmallFile(files, "", "removed", ROSTER_MAGIC, VERSION);
+        this.supersededFile = new SmallFile(files, "", "superseded", ROSTER_MAGIC, VERSION);
         this.membersFile = membersFile;
         this.directoryId = directoryId;
         this.members = members;
@@ -120,6 +122,14 @@ final class MemberStore {
     /** Tells the command line why this node has stopped answering. */
     void markRemoved() throws IOException {
         removedFile.write(new byte[0]);
+    }
+
+    boolean isSuperseded() throws IOException {
+        return supersededFile.exists();
+    }
+
+    void markSuperseded() throws IOException {
+        supersededFile.write(new byte[0]);
     }
 
     private static Map<Integer, String> read(SmallFile file) throws IOException {

@@ -41,6 +41,11 @@ public final class Members implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Members.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long WAITING_LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final String SUPERSEDED =
+            "a standby of this cluster was promoted, so this node does not serve again. Its data is"
+                    + " unchanged, and 'mortise cluster recover --force' makes it readable. To"
+                    + " follow the other site, start it with an empty data directory and 'roles:"
+                    + " [standby]'";
 
     /**
      * What this node tells the others. The suppliers are called on the link's event loop, possibly
@@ -66,6 +71,7 @@ public final class Members implements AutoCloseable {
     private final Map<Integer, PeerMonitor> monitors = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> entered = new CompletableFuture<>();
     private final CompletableFuture<Refusal> removal = new CompletableFuture<>();
+    private final CompletableFuture<Void> demotion = new CompletableFuture<>();
     private volatile List<Registration> timers = List.of();
 
     /** Held while a file is written, so that no write follows {@link #close}. */
@@ -121,13 +127,14 @@ public final class Members implements AutoCloseable {
             LOG.info(
                     "Waiting for the other nodes of {} to found the cluster or admit this node",
                     rules.peers());
-        } else if (!known.isRemoved()) {
+        } else if (!known.isRemoved() && !known.isSuperseded()) {
             entered.complete(null);
         }
         poll();
         timers =
                 List.of(
-                        scheduler.repeat(this::poll, POLL_NANOS),
+                        // A standby's measurement of its lag is only as recent as its last poll.
+                        scheduler.repeat(this::poll, POLL_NANOS / (known.isStandby() ? 2 : 1)),
                         scheduler.repeat(this::store, POLL_NANOS),
                         scheduler.repeat(this::logWaiting, WAITING_LOG_NANOS));
     }
@@ -142,11 +149,19 @@ public final class Members implements AutoCloseable {
     }
 
     /**
-     * Returns a stage that completes when this directory has been removed or replaced, or when the
-     * cluster runs a release that is too old.
+     * Returns a stage that completes when this directory has been removed or replaced, when a
+     * standby has been promoted, or when the cluster runs a release that is too old.
      */
     public CompletionStage<Refusal> removal() {
         return removal;
+    }
+
+    /**
+     * Returns a stage that completes when this node must take a new identity, to become a standby
+     * of the site to which its cluster has switched.
+     */
+    public CompletionStage<Void> demotion() {
+        return demotion;
     }
 
     public KnownMembers known() {
@@ -159,7 +174,37 @@ public final class Members implements AutoCloseable {
 
     /** Returns the status of every other member, sorted by node id. Does not block. */
     public List<PeerStatus> peers() {
-        return known.roster().members().stream()
+        return others(known.roster().members());
+    }
+
+    /** Like {@link #peers}, for the standbys. */
+    public List<PeerStatus> standbys() {
+        return others(known.roster().standbys());
+    }
+
+    /** Returns true if each other one of these nodes has been asked, with or without success. */
+    public boolean hasPolled(List<Member> nodes) {
+        return others(nodes).stream()
+                .map(it -> monitors.get(it.nodeId()))
+                .allMatch(it -> it != null && it.hasPolled());
+    }
+
+    /** Returns the roster of a promoted standby of this cluster that answers, or null. */
+    public @Nullable Roster successor() {
+        for (StatusResponse response : currentResponses().values()) {
+            Roster roster = response.roster();
+            if (roster != null
+                    && roster.predecessor() != null
+                    && known.hasEntered()
+                    && roster.predecessor().group().equals(known.roster().group())) {
+                return roster;
+            }
+        }
+        return null;
+    }
+
+    private List<PeerStatus> others(List<Member> nodes) {
+        return nodes.stream()
                 .map(Member::nodeId)
                 .filter(id -> id != rules.self().nodeId())
                 .map(this::status)
@@ -168,7 +213,7 @@ public final class Members implements AutoCloseable {
 
     private PeerStatus status(int nodeId) {
         PeerMonitor monitor = monitors.get(nodeId);
-        return monitor == null ? new PeerStatus(nodeId, false, null, 0, null) : monitor.status();
+        return monitor == null ? PeerStatus.unknown(nodeId) : monitor.status();
     }
 
     /**
@@ -206,6 +251,7 @@ public final class Members implements AutoCloseable {
     public boolean awaitsFounder() {
         Collection<StatusResponse> responses = currentResponses().values();
         return !known.hasEntered()
+                && !known.isStandby()
                 && node.contents().get().owner() == Owner.NOBODY
                 && responses.size() == rules.configured().size() - 2
                 && responses.stream()
@@ -219,6 +265,12 @@ public final class Members implements AutoCloseable {
     public @Nullable String waitingFor() {
         if (known.hasEntered()) {
             return null;
+        }
+        if (known.isStandby()) {
+            return "this standby waits until an active node admits it. That node must reach it at "
+                    + known.self().address()
+                    + ", and the cluster needs feature level "
+                    + FeatureLevel.SAFE_DEFAULTS.number();
         }
         boolean clusterExists =
                 node.contents().get().owner() == Owner.MEMBER
@@ -288,9 +340,15 @@ public final class Members implements AutoCloseable {
                 return;
             }
             Refusal outdated = outdatedCluster();
+            Roster successor = successor();
             if (outdated != null) {
                 entered.completeExceptionally(outdated.asException());
                 removal.complete(outdated);
+            } else if (successor != null && successor.demotes(known.self())) {
+                demotion.complete(null);
+            } else if (successor != null || known.isSuperseded()) {
+                known.markSuperseded();
+                removal.complete(new Refusal(Reason.INVALID_CONFIG, SUPERSEDED));
             } else if (!known.hasEntered()) {
                 tryToEnter();
             } else if (known.save()) {
@@ -335,11 +393,22 @@ public final class Members implements AutoCloseable {
     }
 
     private void tryToEnter() throws IOException {
+        if (known.isStandby() && node.contents().get().owner() == Owner.SINGLE_NODE) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "this standby has the data of a single node. To serve that data, remove roles"
+                            + " and the section 'cluster'; otherwise start with an empty data"
+                            + " directory");
+        }
         // Members that cluster.peers lacks need two polls to make themselves known.
         boolean mayFound =
                 !responder.isClaimed() && clock.nanoTime() - openedNanos > 2 * POLL_NANOS;
         FoundingRules.Entrance entrance =
-                rules.decide(node.contents().get().owner(), mayFound, currentResponses());
+                rules.decide(
+                        node.contents().get().owner(),
+                        known.isStandby(),
+                        mayFound,
+                        currentResponses());
         if (entrance != null) {
             known.enter(entrance.founders(), entrance.roster());
             LOG.info(

@@ -13,7 +13,9 @@ public enum Membership {
     REPLACING,
     VOTER,
     /** An operator has requested the removal. */
-    LEAVING;
+    LEAVING,
+    /** The node follows the log at another site, and never votes. */
+    STANDBY;
 
     public boolean isJoining() {
         return this == JOINING || this == REPLACING;

@@ -29,6 +29,9 @@ import java.util.Set;
  * @param ready true if the node is active and ready to serve clients
  * @param maxFeatureLevel the highest feature level that the node supports
  * @param plugins the ids of its plugins
+ * @param confirmedIndex an entry at or after all that are acknowledged, or 0 unless the node is
+ *     certain to be the leader
+ * @param ofStandby null unless the node is a standby
  */
 public record NodeReport(
         String version,
@@ -48,7 +51,9 @@ public record NodeReport(
         Set<String> plugins,
         ReplicaHealth health,
         NodeInventory inventory,
-        Standby standby) {
+        Standby standby,
+        long confirmedIndex,
+        @Nullable StandbyReport ofStandby) {
     public NodeReport {
         engines = Set.copyOf(engines);
         endpoints = List.copyOf(endpoints);

@@ -39,7 +39,9 @@ final class PeerMonitor {
     private long responseNanos;
     private @Nullable NodeReport report;
     private String reportingDirectory = "";
+    private long askedMillis;
     private long clockSkewMillis;
+    private boolean polled;
 
     /** Why the last poll failed, or null if it succeeded. */
     private @Nullable String failure = "it has not answered yet";
@@ -97,6 +99,7 @@ final class PeerMonitor {
 
     private synchronized void recordFailure(String reason, boolean needsOperator) {
         polling = false;
+        polled = true;
         failure = reason;
         if (needsOperator) {
             response = null;
@@ -106,6 +109,7 @@ final class PeerMonitor {
 
     private synchronized void recordResponse(StatusResponse received, long sentMillis) {
         polling = false;
+        polled = true;
         failure = null;
         response = received;
         responseNanos = clock.nanoTime();
@@ -119,6 +123,7 @@ final class PeerMonitor {
         if (received.report() != null) {
             report = received.report();
             reportingDirectory = received.directoryId();
+            askedMillis = sentMillis;
         }
         // The peer read its clock between the two local readings. Assuming the midpoint would
         // mistake a slow handshake or a pause for skew.
@@ -157,6 +162,7 @@ final class PeerMonitor {
                 peer.id(),
                 problem == null,
                 isMember(reportingDirectory) ? report : null,
+                askedMillis,
                 clockSkewMillis,
                 problem);
     }
@@ -164,6 +170,11 @@ final class PeerMonitor {
     /** Returns the response to the last poll, or null if that poll failed or is too long ago. */
     synchronized @Nullable StatusResponse currentResponse() {
         return failure == null && isRecent() ? response : null;
+    }
+
+    /** Returns true once a poll has succeeded or failed. */
+    synchronized boolean hasPolled() {
+        return polled;
     }
 
     /** Returns true if the last poll found a release below the minimum feature level. */

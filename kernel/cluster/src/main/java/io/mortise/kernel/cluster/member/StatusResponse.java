@@ -37,7 +37,7 @@ record StatusResponse(
             "it runs a release before " + FeatureLevel.MINIMUM_RELEASE + ". Upgrade it";
 
     /** The part of a response that can be read for every release. */
-    record Summary(@Nullable Report report) {
+    record Summary(@Nullable Report report, @Nullable Map<Integer, String> members) {
         record Report(NodeRole role, int maxFeatureLevel) {}
     }
 

@@ -31,7 +31,9 @@ public enum FrameKind {
     JOURNAL(7, FrameKind.SMALL_BYTES),
 
     /** Asks a member which engines store its replica. */
-    STORAGE(8, FrameKind.SMALL_BYTES);
+    STORAGE(8, FrameKind.SMALL_BYTES),
+    /** Asks the active node to stop serving, so that a standby can take over. */
+    SWITCH(9, FrameKind.SMALL_BYTES);
 
     static final int SMALL_BYTES = 256 * 1024;
 

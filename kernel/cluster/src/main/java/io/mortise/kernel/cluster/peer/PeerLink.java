@@ -304,7 +304,7 @@ public final class PeerLink implements AutoCloseable {
                 case RELAY -> relay(context, request.payload(), ADMISSION_RETRIES);
                 case STREAM -> stream(context, request.payload(), ADMISSION_RETRIES);
                 case ADMIN -> administer(context, request.payload());
-                case STATUS, COPY, BUNDLE, JOURNAL, STORAGE ->
+                case STATUS, COPY, BUNDLE, JOURNAL, STORAGE, SWITCH ->
                         handle(context, request.kind(), request.payload());
             }
         }

@@ -54,7 +54,7 @@ final class EntrySender extends GrpcLogAppender {
 
     private final Wakeup wakeup = new Wakeup();
     private final GrpcServicesImpl grpc;
-    private final ReplyOrder replies;
+    private final @Nullable ReplyOrder replies;
     private final LongConsumer onUnreadable;
 
     // Used only by the sending thread.
@@ -65,7 +65,8 @@ final class EntrySender extends GrpcLogAppender {
     /**
      * Creates the sender.
      *
-     * @param replies shared by the senders of all followers
+     * @param replies shared by the senders of all voters; null for a listener, which is always
+     *     spare
      * @param onUnreadable receives an index below which the leader cannot read some entry
      */
     EntrySender(
@@ -73,7 +74,7 @@ final class EntrySender extends GrpcLogAppender {
             LeaderState leader,
             FollowerInfo follower,
             GrpcServicesImpl grpc,
-            ReplyOrder replies,
+            @Nullable ReplyOrder replies,
             LongConsumer onUnreadable) {
         this.grpc = grpc; // The superclass' constructor reads it.
         super(division, leader, follower);
@@ -159,7 +160,8 @@ final class EntrySender extends GrpcLogAppender {
 
     private boolean isSpare() {
         int voters = getServer().getRaftConf().getCurrentPeers().size();
-        return replies.isSpare(getFollowerId(), getFollower().getMatchIndex(), voters);
+        return replies == null
+                || replies.isSpare(getFollowerId(), getFollower().getMatchIndex(), voters);
     }
 
     /**

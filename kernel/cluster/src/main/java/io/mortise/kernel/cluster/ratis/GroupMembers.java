@@ -7,6 +7,7 @@ import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.Membership;
 
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -19,8 +20,8 @@ import java.util.function.Supplier;
 /**
  * The members as a Ratis server needs them. Thread-safe.
  *
- * @param wanted supplies the current members with their addresses, including those that are not
- *     voters yet
+ * @param wanted supplies the current members with their addresses, including the standbys and those
+ *     that are not voters yet
  */
 public record GroupMembers(Set<MemberId> founders, Member self, Supplier<List<Member>> wanted) {
     public GroupMembers {
@@ -48,6 +49,20 @@ public record GroupMembers(Set<MemberId> founders, Member self, Supplier<List<Me
         return wanted.get().stream()
                 .filter(it -> it.membership() == Membership.VOTER && it.nodeId() != self.nodeId())
                 .map(Member::id)
+                .toList();
+    }
+
+    /** Returns the standbys, which Ratis calls listeners. */
+    List<RaftPeer> listeners() {
+        return wanted.get().stream()
+                .filter(it -> it.membership() == Membership.STANDBY)
+                .map(
+                        it ->
+                                RaftPeer.newBuilder()
+                                        .setId(raftId(it.id()))
+                                        .setAddress(it.address())
+                                        .setStartupRole(RaftPeerRole.LISTENER)
+                                        .build())
                 .toList();
     }
 

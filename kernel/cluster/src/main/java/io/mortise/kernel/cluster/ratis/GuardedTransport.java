@@ -137,7 +137,9 @@ public final class GuardedTransport implements RpcType {
                     guards.lease().observe(division, leader, follower),
                     follower,
                     GuardedTransport.grpc(division.getRaftServer()),
-                    replies,
+                    ListenerSenders.prepare(division, leader, follower, guards.members())
+                            ? null
+                            : replies,
                     guards.onUnreadable());
         }
     }

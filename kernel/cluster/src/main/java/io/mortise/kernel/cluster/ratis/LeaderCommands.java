@@ -6,9 +6,11 @@ package io.mortise.kernel.cluster.ratis;
 import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.runtime.PlainFailure;
 
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -28,7 +30,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** The requests with which a leader changes the voters or hands over. Thread-safe. */
+/**
+ * The requests with which a leader changes the voters and listeners, or hands over. Thread-safe.
+ */
 final class LeaderCommands {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCommands.class);
     private static final int MAX_OFFERS = 2;
@@ -56,11 +60,42 @@ final class LeaderCommands {
             throw new IllegalArgumentException(
                     "cannot change the voters " + expected + " to " + next + " in one step");
         }
+        return configure(members.peers(expected), members.peers(next), listeners());
+    }
+
+    /**
+     * Makes the standbys the listeners, if this member leads. Call it regularly: a leader that has
+     * started from a checkpoint knows no listeners. Blocks.
+     */
+    void updateListeners() {
+        List<RaftPeer> wanted = members.listeners();
+        if (division.getInfo().isLeaderReady()
+                && !Set.copyOf(wanted).equals(Set.copyOf(listeners()))) {
+            List<RaftPeer> voters = List.copyOf(division.getRaftConf().getCurrentPeers());
+            configure(voters, voters, wanted)
+                    .exceptionally(
+                            failure -> {
+                                LOG.debug("Cannot change the listeners; retrying", failure);
+                                return null;
+                            })
+                    .toCompletableFuture()
+                    .join();
+        }
+    }
+
+    private List<RaftPeer> listeners() {
+        return List.copyOf(division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER));
+    }
+
+    private CompletionStage<Void> configure(
+            List<RaftPeer> expectedVoters, List<RaftPeer> voters, List<RaftPeer> listeners) {
         var arguments =
                 SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                        .setServersInCurrentConf(members.peers(expected))
-                        .setServersInNewConf(members.peers(next))
+                        .setServersInCurrentConf(expectedVoters)
+                        .setListenersInCurrentConf(listeners())
+                        .setServersInNewConf(voters)
+                        .setListenersInNewConf(listeners)
                         .build();
         try {
             return division.getRaftServer()
@@ -84,7 +119,11 @@ final class LeaderCommands {
 
     /** Returns false if Ratis has dropped the sender of a member while that was being added. */
     boolean sendsToAll(Set<MemberId> voters) {
-        return followers().size() >= voters.size() - 1;
+        return followers().stream()
+                        .map(it -> MemberId.parse(it.getId().getId().toStringUtf8()))
+                        .filter(voters::contains)
+                        .count()
+                >= voters.size() - 1;
     }
 
     private List<ServerRpcProto> followers() {

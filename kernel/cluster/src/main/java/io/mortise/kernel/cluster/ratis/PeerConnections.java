@@ -3,11 +3,13 @@
 
 package io.mortise.kernel.cluster.ratis;
 
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+
+import java.util.List;
 
 /**
  * Drops Ratis' connections to members that do not answer. They have no keepalive, so after a cut in
@@ -46,7 +48,9 @@ final class PeerConnections {
     }
 
     void dropAll() {
-        division.getRaftConf().getCurrentPeers().stream().map(RaftPeer::getId).forEach(this::drop);
+        for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
+            division.getRaftConf().getCurrentPeers(role).forEach(it -> drop(it.getId()));
+        }
     }
 
     private void drop(RaftPeerId peer) {

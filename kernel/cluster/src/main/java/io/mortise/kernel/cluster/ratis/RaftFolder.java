@@ -25,6 +25,7 @@ import java.util.function.BiConsumer;
 public final class RaftFolder {
     static final String DIRECTORY = "raft";
     private static final String VOTERS = "/raft-meta.conf";
+    private static final String FIRST_VOTERS = "/raft-meta.bootstrap";
 
     private final FileLayer files;
     private final String path;
@@ -71,9 +72,10 @@ public final class RaftFolder {
         }
         termFile.recoverVote(path, self.toString());
         new LogRecovery(files, segments, votes).run(applied, copied);
-        // A copy leaves this file outdated, and Ratis ignores a failure to write it. The voters
+        // A copy leaves these files outdated, and Ratis ignores a failure to write them. The voters
         // come from the checkpoint and the log.
         files.delete(path + VOTERS);
+        files.delete(path + FIRST_VOTERS);
         files.forceDirectory(path);
         votes.load(termFile.recordedTerm(path));
         if (segments.firstIndex(0) > applied.index() + 1) {
@@ -86,12 +88,14 @@ public final class RaftFolder {
     }
 
     /**
-     * Tells a new member's server the voters. Ratis accepts no initial group that lacks the member
-     * itself.
+     * Tells the server of a new member or a standby the voters. Ratis accepts no initial group that
+     * lacks the member itself.
      */
-    void writeVoters(Position applied, List<RaftPeer> voters) throws IOException {
+    void writeVoters(Position applied, List<RaftPeer> voters, List<RaftPeer> listeners)
+            throws IOException {
         var configuration = RaftConfigurationProto.newBuilder();
         voters.forEach(it -> configuration.addPeers(it.getRaftPeerProto()));
+        listeners.forEach(it -> configuration.addListeners(it.getRaftPeerProto()));
         var entry =
                 LogEntryProto.newBuilder()
                         .setTerm(applied.term())

@@ -226,6 +226,7 @@ public final class RatisGroupLog implements GroupLog {
                         repeat(_ -> grace.tick(), PauseGrace.TICK_NANOS),
                         repeat(this::updateVoteRestriction, WATCH_NANOS),
                         repeat(now -> eviction.run(now.division()), WATCH_NANOS),
+                        repeat(now -> now.commands().updateListeners(), WATCH_NANOS),
                         repeat(this::saveTerm, 2 * WATCH_NANOS),
                         repeat(_ -> measure(), 25 * WATCH_NANOS),
                         repeat(
@@ -247,7 +248,7 @@ public final class RatisGroupLog implements GroupLog {
                     "its Raft log may have lost the addition of the other voters");
         }
         if (!voters.contains(members.self().id())) {
-            folder.writeVoters(applied, members.peers(voters));
+            folder.writeVoters(applied, members.peers(voters), members.listeners());
         }
         return formatted;
     }

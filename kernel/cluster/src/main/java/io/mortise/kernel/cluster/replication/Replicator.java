@@ -141,6 +141,7 @@ public final class Replicator implements Replication, AutoCloseable {
     private volatile Runnable damageListener = () -> {};
     private volatile Runnable leaderListener = () -> {};
     private volatile @Nullable ReplicaCopy copy;
+    private volatile boolean sealed;
 
     /** The problem of a log that must be copied before this node can join, or null. */
     private volatile @Nullable String incompleteLog;
@@ -450,6 +451,24 @@ public final class Replicator implements Replication, AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns an index at or after every acknowledged entry, or 0 if another node may be the
+     * leader. Does not block.
+     */
+    public long confirmedIndex() {
+        GroupLog log = group;
+        if (role != Role.ACTIVE || log == null) {
+            return 0;
+        }
+        GroupStatus status = log.status();
+        return log.hasLease() ? status.commitIndexes().getOrDefault(status.leader(), 0L) : 0;
+    }
+
+    /** Refuses all further changes of the metadata, because another site continues it. */
+    public void seal() {
+        sealed = true;
+    }
+
     /** Returns true unless this node is the leader and has operations that are not committed. */
     public boolean isIdle() {
         EntryProposer current = proposer;
@@ -519,7 +538,7 @@ public final class Replicator implements Replication, AutoCloseable {
 
     private CompletionStage<Void> submit(ByteBuffer operation) {
         EntryProposer current = proposer;
-        return current == null
+        return current == null || sealed
                 ? CompletableFuture.failedFuture(notLeader())
                 : current.submit(operation);
     }

@@ -35,6 +35,7 @@ final class AdmissionsTest {
                 KnownMembers.open(
                         List.of(node(0).peer(), node(1).peer(), node(2).peer()),
                         0,
+                        false,
                         new DiskFileLayer(folder),
                         new Random(1));
         known.enter(

@@ -68,7 +68,9 @@ final class TestCluster implements AutoCloseable {
                 Set.of(),
                 ReplicaHealth.GOOD,
                 new NodeInventory("", "", List.of(), Set.of(), List.of(), 0, 0, false, List.of()),
-                Standby.WARM);
+                Standby.WARM,
+                0,
+                null);
     }
 
     Members open(int nodeId, Path directory) throws IOException {
@@ -78,7 +80,7 @@ final class TestCluster implements AutoCloseable {
     Members open(int nodeId, Path directory, Supplier<NodeReport> report) throws IOException {
         KnownMembers known =
                 KnownMembers.open(
-                        peers, nodeId, new DiskFileLayer(directory), SystemRandom.secure());
+                        peers, nodeId, false, new DiskFileLayer(directory), SystemRandom.secure());
         DirectoryContents data = contents;
         Members members =
                 Members.open(

@@ -56,6 +56,7 @@ final class TestMember implements GroupLog.Listener, AutoCloseable {
 
     // The next start uses these.
     Set<MemberId> founders;
+    long maxLogBytes = 1 << 30;
     Position copiedUpTo = Position.NONE;
     Set<MemberId> copiedVoters = Set.of();
 
@@ -104,7 +105,7 @@ final class TestMember implements GroupLog.Listener, AutoCloseable {
                             new GroupMembers(founders, member, () -> members),
                             null,
                             electionTimeoutMillis,
-                            1 << 30,
+                            maxLogBytes,
                             new SystemClock(),
                             scheduler);
             if (copiedUpTo.index() >= 0) {

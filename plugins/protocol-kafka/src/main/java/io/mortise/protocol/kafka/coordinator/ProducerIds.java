@@ -44,6 +44,11 @@ public final class ProducerIds {
         return next++;
     }
 
+    /** See {@link Broker#firstIntactProducerId}. */
+    long firstIntact() {
+        return broker.firstIntactProducerId();
+    }
+
     private synchronized CompletableFuture<Void> allocation() {
         return allocation;
     }

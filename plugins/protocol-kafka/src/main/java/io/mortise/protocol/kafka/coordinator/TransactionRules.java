@@ -48,13 +48,16 @@ final class TransactionRules {
 
     private final Clock clock;
     private final LongSupplier producerIds;
+    private final long firstIntactId;
 
     /**
      * Creates the rules.
      *
      * @param producerIds supplies ids as {@link ProducerIds#poll} does
+     * @param firstIntactId see {@link ProducerIds#firstIntact}
      */
-    TransactionRules(Clock clock, LongSupplier producerIds) {
+    TransactionRules(Clock clock, LongSupplier producerIds, long firstIntactId) {
+        this.firstIntactId = firstIntactId;
         this.clock = clock;
         this.producerIds = producerIds;
     }
@@ -85,6 +88,9 @@ final class TransactionRules {
                     ? WITHOUT_IDS
                     : nextEpoch(unused(id), NO_EPOCH, timeoutMillis);
         }
+        if (predatesLoss(state)) {
+            return unfinished(state) ? abort(state) : nextId(state, timeoutMillis, false);
+        }
         if (asker.id() != NO_ID && !hasValidEpoch(state, asker)) {
             return FENCED;
         }
@@ -97,13 +103,25 @@ final class TransactionRules {
         if (!TransactionMetadata.isEpochExhausted(state.producerEpoch())) {
             return nextEpoch(state, asker.epoch(), timeoutMillis);
         }
+        return nextId(state, timeoutMillis, asker.id() != NO_ID);
+    }
+
+    /**
+     * Returns true if a restore or recovery may have lost records of the open transaction, or
+     * epochs that a producer still uses. The transactional id then needs a new producer id.
+     */
+    private boolean predatesLoss(TxnTransitMetadata state) {
+        return state.producerId() < firstIntactId;
+    }
+
+    private Decision nextId(TxnTransitMetadata state, int timeoutMillis, boolean keepsLastEpoch) {
         long id = producerIds.getAsLong();
         return id == ProducerIds.NONE
                 ? WITHOUT_IDS
                 : change(
                         kafka(state)
                                 .prepareProducerIdRotation(
-                                        id, timeoutMillis, now(), asker.id() != NO_ID));
+                                        id, timeoutMillis, now(), keepsLastEpoch));
     }
 
     /**
@@ -154,7 +172,7 @@ final class TransactionRules {
             @Nullable TxnTransitMetadata state,
             TransactionalProducer asker,
             Collection<TopicPartition> partitions) {
-        if (state == null) {
+        if (state == null || predatesLoss(state)) {
             return UNKNOWN;
         }
         if (asker.id() == state.nextProducerId() && prepared(state)) {
@@ -189,7 +207,8 @@ final class TransactionRules {
             return AFTER_THE_END;
         }
         boolean rotated = rotatedAway(state, asker);
-        if (asker.id() != state.producerId() && !rotated) {
+        if ((asker.id() != state.producerId() && !rotated)
+                || (commit && ongoing(state) && predatesLoss(state))) {
             return UNKNOWN;
         }
         boolean completedSo =

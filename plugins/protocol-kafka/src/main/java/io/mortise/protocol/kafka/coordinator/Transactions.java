@@ -107,7 +107,7 @@ public final class Transactions implements AutoCloseable {
         this.memory = context.broker().memory();
         this.settings = settings;
         this.runtime = new TransactionRuntime(new TopicCoordinatorLog(log), scheduler, clock);
-        this.rules = new TransactionRules(clock, producerIds::poll);
+        this.rules = new TransactionRules(clock, producerIds::poll, producerIds.firstIntact());
         this.delays = delays;
         this.markers = new TransactionMarkers(tenant, topics, groups, delays, scheduler);
         this.progress = new TransactionProgress(runtime, rules, markers, metrics);

@@ -27,7 +27,7 @@ class LogCoordinatorLoaderTest {
             Topic topic = broker.topics().create(spec).toCompletableFuture().get();
             var producer = new TransactionalProducer("id", -1, (short) -1);
             var state =
-                    new TransactionRules(broker.clock(), () -> 7).init(null, producer, 1).next();
+                    new TransactionRules(broker.clock(), () -> 7, 0).init(null, producer, 1).next();
             var records = List.of(TransactionRecords.record("id", state));
             try (var predecessor = loaded(broker, topic)) {
                 predecessor.write(0, _ -> new CoordinatorResult<>(records)).get();

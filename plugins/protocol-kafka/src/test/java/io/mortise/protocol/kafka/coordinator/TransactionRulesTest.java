@@ -17,7 +17,7 @@ import java.util.List;
 
 /** Orders of requests that clients cannot bring about at will. */
 class TransactionRulesTest {
-    private final TransactionRules rules = new TransactionRules(new FakeClock(), () -> 7);
+    private final TransactionRules rules = new TransactionRules(new FakeClock(), () -> 7, 0);
 
     private static TransactionalProducer producer(TxnTransitMetadata state) {
         return new TransactionalProducer("id", state.producerId(), state.producerEpoch());
@@ -26,6 +26,25 @@ class TransactionRulesTest {
     private TxnTransitMetadata begin(TxnTransitMetadata state) {
         var partitions = List.of(new TopicPartition("t", 0));
         return rules.enlist(state, producer(state), partitions, TransactionVersion.TV_2).next();
+    }
+
+    @Test
+    void aTransactionFromBeforeARestoreIsAbortedAndItsProducerIdRetired() {
+        var unknown = new TransactionalProducer("id", -1, (short) -1);
+        var open = begin(rules.init(null, unknown, 60_000).next());
+        var restored = new TransactionRules(new FakeClock(), () -> 100, 100);
+
+        var commit = restored.end(open, producer(open), true, TransactionVersion.TV_2);
+        var aborted = restored.complete(restored.init(open, unknown, 60_000).next());
+        var renewed = restored.init(aborted, unknown, 60_000).next();
+
+        assertThat(commit.next()).isNull();
+        assertThat(commit.outcome().error()).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
+        assertThat(aborted.txnState()).isEqualTo(TransactionState.COMPLETE_ABORT);
+        assertThat(renewed.producerId()).isEqualTo(100);
+        assertThat(restored.init(renewed, producer(open), 60_000).outcome().error())
+                .isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(restored.init(renewed, unknown, 60_000).next().producerId()).isEqualTo(100);
     }
 
     @Test

@@ -148,6 +148,11 @@ public final class FakeBroker implements BrokerStub, ProtocolContextStub, AutoCl
     }
 
     @Override
+    public long firstIntactProducerId() {
+        return 0;
+    }
+
+    @Override
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
         return CompletableFuture.completedFuture(new ProducerIdBlock(producerIds.getAndAdd(2), 2));
     }

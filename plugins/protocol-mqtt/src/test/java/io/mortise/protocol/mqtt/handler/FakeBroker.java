@@ -148,6 +148,11 @@ final class FakeBroker implements BrokerStub, SecurityStub, Sessions, MemoryBudg
     }
 
     @Override
+    public long firstIntactProducerId() {
+        return 0;
+    }
+
+    @Override
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
         throw new UnsupportedOperationException();
     }

@@ -1,0 +1,41 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.cluster.member;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The cluster whose standby has founded this one.
+ *
+ * @param version the last version of its roster that the standby knew
+ * @param nodes its other nodes, as in {@code cluster.peers}. They are admitted only as standbys
+ * @param returning the one of them that keeps its data and becomes a standby, or null unless the
+ *     switch was planned
+ */
+public record Predecessor(
+        UUID group, long version, List<String> nodes, @Nullable String returning) {
+    public Predecessor {
+        nodes = List.copyOf(nodes);
+    }
+
+    /**
+     * Describes a cluster for the standby that takes over from it.
+     *
+     * @param planned true if the standby has every entry of a sealed switch
+     */
+    public static Predecessor of(Roster roster, int standbyId, boolean planned) {
+        SiteSwitch change = roster.siteSwitch();
+        Member returning = planned && change != null ? roster.find(change.from()) : null;
+        return new Predecessor(
+                roster.group(),
+                roster.version(),
+                roster.nodes().stream()
+                        .filter(it -> it.nodeId() != standbyId)
+                        .map(Member::listing)
+                        .toList(),
+                returning == null ? null : returning.listing());
+    }
+}

@@ -15,6 +15,7 @@ import com.rabbitmq.client.Connection;
 
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
@@ -37,6 +38,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The OpenAPI document is valid, has the router's routes, and describes what each answers. */
 @Timeout(180)
@@ -211,19 +213,31 @@ class OpenApiTest {
         access(); // last: from then on clients must log in
 
         List<String> answered = new ArrayList<>(api.answered());
-        answered.addAll(removeGroupAndMember());
+        answered.addAll(changeTheCluster());
         assertThat(answered).containsExactlyInAnyOrderElementsOf(api.contract().operations());
     }
 
     /** Checks and returns the operations that need a cluster. */
-    private static List<String> removeGroupAndMember() throws Exception {
+    private static List<String> changeTheCluster() throws Exception {
         try (var cluster =
-                        new EmbeddedCluster(
-                                        folder.resolve("cluster"),
-                                        "remoteStorage: {store: directory}",
-                                        (_, _) -> {})
-                                .start();
-                var _ = new EmbeddedGroup(folder, cluster, 1, "").start("ready")) {
+                new EmbeddedCluster(
+                                folder.resolve("cluster"),
+                                "remoteStorage: {store: directory}",
+                                (_, _) -> {})
+                        .start()) {
+            String promotion =
+                    check(
+                            cluster.startStandby(3),
+                            "POST",
+                            "/cluster/promotion",
+                            "{\"planned\": true, \"preview\": true}");
+            return Stream.concat(Stream.of(promotion), removeGroupAndMember(cluster).stream())
+                    .toList();
+        }
+    }
+
+    private static List<String> removeGroupAndMember(EmbeddedCluster cluster) throws Exception {
+        try (var _ = new EmbeddedGroup(folder, cluster, 1, "").start("ready")) {
             cluster.awaitInSync();
             check(cluster, "GET", "/cluster");
             String shown;
@@ -232,7 +246,7 @@ class OpenApiTest {
                 Await.until(
                         "the pool", () -> cluster.command(0, "connector pool").contains("1000"));
                 shown = check(cluster, "GET", "/connector-pool");
-                changed = check(cluster, "PUT", "/connector-pool", "{\"fallBack\": true}");
+                changed = check(cluster.active(), "PUT", "/connector-pool", "{\"fallBack\": true}");
             }
             Await.until("no nodes", () -> !cluster.command(0, "connector pool").contains("1000"));
             return List.of(
@@ -240,7 +254,11 @@ class OpenApiTest {
                     changed,
                     check(cluster, "DELETE", "/connector-pool"),
                     check(cluster, "GET", "/cluster/groups/1"),
-                    check(cluster, "POST", "/cluster/groups/1/delete", "{\"preview\": true}"),
+                    check(
+                            cluster.active(),
+                            "POST",
+                            "/cluster/groups/1/delete",
+                            "{\"preview\": true}"),
                     check(cluster, "DELETE", "/cluster/groups/1"),
                     check(cluster, "DELETE", "/cluster/members/" + cluster.passive()));
         }
@@ -248,16 +266,16 @@ class OpenApiTest {
 
     private static String check(EmbeddedCluster cluster, String method, String path)
             throws Exception {
-        return check(cluster, method, path, "");
+        return check(cluster.active(), method, path, "");
     }
 
-    private static String check(EmbeddedCluster cluster, String method, String path, String json)
+    private static String check(EmbeddedBroker node, String method, String path, String json)
             throws Exception {
         byte[] body = json.getBytes(UTF_8);
         String type = json.isEmpty() ? null : "application/json";
         var request = new Administration.Request(method, "/api/v1" + path, Map.of(), type, body);
         Administration.Response response =
-                cluster.active().administration().handle(request).toCompletableFuture().get();
+                node.administration().handle(request).toCompletableFuture().get();
         JsonNode answer = LiveApi.JSON.readTree(response.body());
 
         assertThat(response.status()).as("%s", answer).isEqualTo(200);

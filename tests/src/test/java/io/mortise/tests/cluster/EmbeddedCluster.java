@@ -161,6 +161,14 @@ public final class EmbeddedCluster implements AutoCloseable {
         return run(id, member(id));
     }
 
+    /** Starts a standby, and waits until it is in sync. */
+    public EmbeddedBroker startStandby(int id) throws IOException, InterruptedException {
+        configure(id, "roles: [standby]");
+        start(id);
+        Await.until("the standby", () -> status(id).at("/standbys/0/inSync").asBoolean());
+        return node(id);
+    }
+
     /** Starts a broker node and waits until it is ready. The caller closes it. */
     public EmbeddedBroker startBrokerNode(int number, String sections)
             throws IOException, InterruptedException {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,8 +49,7 @@ class StandbyTest {
         cluster = new EmbeddedCluster(folder, "").with("maxRaftLogBytes: " + (16 << 20)).start();
         cluster.createTopic("orders", Map.of());
         cluster.produce("orders", List.of("first"));
-        cluster.configure(STANDBY, "roles: [standby]");
-        cluster.start(STANDBY);
+        cluster.startStandby(STANDBY);
         awaitStandby(STANDBY);
     }
 
@@ -104,6 +104,16 @@ class StandbyTest {
         return bodies;
     }
 
+    /** Publishes at QoS 2 with the packet identifier 1, which a client library would release. */
+    private void publishUnreleased(char payload) throws Exception {
+        try (var socket = new Socket("127.0.0.1", cluster.mqttPort(cluster.awaitActive()))) {
+            String connect = "\020\015\0\4MQTT\4\0\0\0\0\1q";
+            String publish = "\064\013\0\6once/1\0\1" + payload;
+            socket.getOutputStream().write((connect + publish).getBytes(UTF_8));
+            assertThat(socket.getInputStream().readNBytes(8)).endsWith(0x50, 2, 0, 1);
+        }
+    }
+
     @Test
     void aPromotedStandbyServesEverythingAndGrowsToThree() throws Exception {
         enqueue("done", "waiting");
@@ -118,6 +128,8 @@ class StandbyTest {
                 .payload("open".getBytes(UTF_8))
                 .send();
         sender.disconnect();
+        cluster.createTopic("once", Map.of());
+        publishUnreleased('a');
         cluster.failOver();
         cluster.createTopic("volatile", Map.of("storage.engine", "memory", "durability", "MEMORY"));
         int epoch = cluster.partition("orders").leaderEpoch();
@@ -140,6 +152,9 @@ class StandbyTest {
                 .contains("node 3 is active");
 
         assertThat(dequeue(10)).containsExactly("waiting");
+        publishUnreleased('b'); // The first site may have released the identifier.
+        publishUnreleased('b');
+        assertThat(cluster.read("once")).containsExactly("0=a", "1=b");
         assertThat(cluster.receive("device", 1)).containsExactly("open");
         assertThat(cluster.partition("orders").leaderEpoch()).isGreaterThan(epoch + 1_000);
         cluster.start(4);
@@ -189,6 +204,8 @@ class StandbyTest {
     @Test
     void aPlannedSwitchMakesTheActiveNodeAStandby() throws Exception {
         enqueue("one");
+        cluster.createTopic("once", Map.of());
+        publishUnreleased('a');
         int first = cluster.awaitActive();
 
         assertThat(cluster.command(STANDBY, "cluster promote --planned"))
@@ -200,6 +217,8 @@ class StandbyTest {
             }
         }
         enqueue("two");
+        publishUnreleased('a');
+        assertThat(cluster.read("once")).containsExactly("0=a");
         awaitStandby(first);
         cluster.stop(first);
         cluster.start(first);

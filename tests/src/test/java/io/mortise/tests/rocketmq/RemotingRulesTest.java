@@ -151,6 +151,25 @@ class RemotingRulesTest {
     }
 
     @Test
+    void aDecisionThatNamesAnotherMessageEndsNoTransaction() throws Exception {
+        try (EmbeddedBroker broker =
+                        PassiveEntry.start(RocketBroker.builder(data, RocketBroker.QUICK));
+                var wire = new WireClient(broker.port("rocketmq"))) {
+            String half =
+                    "a=p b=t e=0 i=TRAN_MSG\1true\2PGROUP\1p\2UNIQ_KEY\1NEW\2"
+                            + "CHECK_IMMUNITY_TIME_IN_SECONDS\0013600";
+            String id = wire.call(310, half, "new").getExtFields().get("msgId");
+            String commit =
+                    "commitLogOffset=%d producerGroup=p commitOrRollback=8 msgId="
+                            .formatted(MessageDecoder.decodeMessageId(id).getOffset());
+
+            assertThat(wire.call(37, commit + "LOST", "").getCode())
+                    .isEqualTo(ResponseCode.ILLEGAL_OPERATION);
+            assertThat(wire.call(37, commit + "NEW", "").getCode()).isZero();
+        }
+    }
+
+    @Test
     void theFirstDecisionStandsAndDeadLettersDoNotWait() throws Exception {
         try (EmbeddedBroker broker =
                         PassiveEntry.start(RocketBroker.builder(data, RocketBroker.QUICK));

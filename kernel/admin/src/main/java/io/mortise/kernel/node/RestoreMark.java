@@ -27,6 +27,7 @@ public final class RestoreMark {
     private static final String OWNER = "$restore";
 
     private static final String NAME = "epoch";
+    private static final String LOST_EPOCH = "lostEpoch";
     private static final String PRODUCERS = "producers";
 
     private RestoreMark() {}
@@ -41,20 +42,29 @@ public final class RestoreMark {
         List<MetadataRecord> records = new ArrayList<>(ClusterEntries.removal(image));
         records.add(new DefinitionPut(OWNER, NAME, Integer.toString(leaderEpoch)));
         if (!lossless) {
+            records.add(new DefinitionPut(OWNER, LOST_EPOCH, Integer.toString(leaderEpoch)));
             records.add(new DefinitionPut(OWNER, PRODUCERS, Long.toString(image.nextProducerId())));
         }
         return records;
     }
 
+    /** Like {@link #read}, for the last mark that was not lossless. */
+    public static int lostEpoch(MetadataImage image) {
+        return (int) find(image, LOST_EPOCH, -1);
+    }
+
     /** See {@link io.mortise.spi.broker.Broker#firstIntactProducerId}. */
     public static long firstIntactProducerId(MetadataImage image) {
-        String text = image.definitions().find(new DefinitionKey(OWNER, PRODUCERS));
-        return text == null ? 0 : Long.parseLong(text);
+        return find(image, PRODUCERS, 0);
     }
 
     /** Returns the epoch, or -1 if there is no mark. */
     public static int read(MetadataImage image) {
-        String text = image.definitions().find(new DefinitionKey(OWNER, NAME));
-        return text == null ? -1 : Integer.parseInt(text);
+        return (int) find(image, NAME, -1);
+    }
+
+    private static long find(MetadataImage image, String name, long absent) {
+        String text = image.definitions().find(new DefinitionKey(OWNER, name));
+        return text == null ? absent : Long.parseLong(text);
     }
 }

@@ -7,6 +7,7 @@ import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.node.Closings;
 import io.mortise.kernel.node.PluginEnvironment;
+import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.queue.QueueRegistry;
@@ -91,6 +92,7 @@ public final class ClientState {
                                 index,
                                 new BrokerSessionMetadata(security, quotas)),
                         SessionRegistry::close);
+        sessions.setLostEpoch(RestoreMark.lostEpoch(environment.metadata().image()));
     }
 
     /** Opens the session index, or returns null if sessions stay in memory. */

@@ -139,6 +139,11 @@ public final class SiteSwitches {
         } finally {
             client.disconnect();
         }
+        // The caller follows the switch by the status, which lags behind the roster.
+        var _ =
+                await(
+                        () -> node.status().standbys().stream().anyMatch(StandbyStatus::switching),
+                        SILENCE_NANOS);
     }
 
     /**

@@ -73,6 +73,7 @@ final class InboundPublishes {
     }
 
     void publish(String clientId, int identifier, Message message, PublishCallback callback) {
+        forgetIfReleaseMayBeLost(identifier);
         if (!identifiers.begin(identifier, callback)) {
             Place place = resumed.get(identifier);
             if (place != null && place.partition().equals(DelayedExactlyOnce.HELD)) {
@@ -102,6 +103,24 @@ final class InboundPublishes {
             publishKept(clientId, identifier, message);
         } else {
             context.publisher().publish(publisher, message, null, ended, null);
+        }
+    }
+
+    /**
+     * After a restore or a recovery, the client may have released an identifier that is still
+     * stored, and may use it for a new message. A duplicate is then preferred to a loss.
+     */
+    private void forgetIfReleaseMayBeLost(int identifier) {
+        Place place = host.lostEpoch() < 0 ? null : resumed.get(identifier);
+        InboundIdentifiers.Entry entry = place == null ? null : identifiers.known(identifier);
+        if (place == null || entry == null) {
+            return;
+        }
+        Topic topic = context.delivery.services().topics().find(place.partition().topic());
+        Partition partition = topic == null ? null : topic.partition(place.partition().index());
+        if (partition != null && epochOf(partition, place.offset()) <= host.lostEpoch()) {
+            identifiers.forget(identifier, entry);
+            resumed.remove(identifier);
         }
     }
 

@@ -290,6 +290,9 @@ public final class RatisGroupLog implements GroupLog {
         RaftProperties properties =
                 RatisProperties.of(
                         members.self(), root.resolve(RaftFolder.DIRECTORY), electionTimeoutMillis);
+        if (voters.equals(Set.of(members.self().id())) && members.otherVoters().isEmpty()) {
+            RatisProperties.electAtOnce(properties);
+        }
         var parameters = new Parameters();
         GuardedTransport.install(properties, parameters, guards);
         sockets.install(parameters);

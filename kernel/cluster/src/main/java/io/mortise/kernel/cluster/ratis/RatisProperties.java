@@ -41,6 +41,12 @@ final class RatisProperties {
         return properties;
     }
 
+    /** Lets the only voter of a group elect itself without waiting for a leader. */
+    static void electAtOnce(RaftProperties properties) {
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(50));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(100));
+    }
+
     private static void transport(RaftProperties properties, Member self) {
         GrpcConfigKeys.Server.setHost(properties, self.host());
         GrpcConfigKeys.Server.setPort(properties, self.port());

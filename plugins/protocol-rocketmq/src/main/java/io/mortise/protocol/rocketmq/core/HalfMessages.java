@@ -73,10 +73,20 @@ public final class HalfMessages {
         final GroupId group;
         final Topic topic;
         final long heldMillis;
+
+        /** The hash of the id that the producer has given the message, or 0. */
+        final int messageIdHash;
+
         volatile long nextCheckMillis;
         final AtomicInteger checks = new AtomicInteger();
 
-        Undecided(GroupId group, Topic topic, long heldMillis, long firstCheckMillis) {
+        Undecided(
+                GroupId group,
+                Topic topic,
+                long heldMillis,
+                long firstCheckMillis,
+                int messageIdHash) {
+            this.messageIdHash = messageIdHash;
             this.group = group;
             this.topic = topic;
             this.heldMillis = heldMillis;
@@ -173,7 +183,11 @@ public final class HalfMessages {
         long wait =
                 immunity > 0 ? Math.min(immunity, LIFE_MILLIS / 2) : settings.firstCheckMillis();
         return new Undecided(
-                new GroupId(topic.tenant(), group), topic, heldMillis, heldMillis + wait);
+                new GroupId(topic.tenant(), group),
+                topic,
+                heldMillis,
+                heldMillis + wait,
+                message.properties().getOrDefault(Properties.UNIQUE_KEY, "").hashCode());
     }
 
     private void watch(long id, Undecided pending) {
@@ -189,12 +203,14 @@ public final class HalfMessages {
      * Commits or rolls back a transaction.
      *
      * @param group the producer group, which must be the one that sent the message
+     * @param messageId the id that the producer has given the message, or empty
      * @return true once the decision is durable; false if there is no such undecided message
      */
-    public CompletionStage<Boolean> end(Caller caller, String group, long id, boolean commit) {
+    public CompletionStage<Boolean> end(
+            Caller caller, String group, long id, String messageId, boolean commit) {
         Undecided known = undecided.get(id);
         if (known != null) {
-            return end(caller, group, id, known, commit);
+            return end(caller, group, id, messageId, known, commit);
         }
         // The message may not have been recovered yet.
         return broker.heldMessages()
@@ -203,12 +219,30 @@ public final class HalfMessages {
                         held ->
                                 held == null || held.message().dueMillis() != HeldMessage.UNDECIDED
                                         ? completedFuture(false)
-                                        : end(caller, group, id, undecided(held), commit));
+                                        : end(
+                                                caller,
+                                                group,
+                                                id,
+                                                messageId,
+                                                undecided(held),
+                                                commit));
     }
 
     private CompletionStage<Boolean> end(
-            Caller caller, String group, long id, Undecided pending, boolean commit) {
-        if (!pending.group.equals(new GroupId(caller.tenant(), group))) {
+            Caller caller,
+            String group,
+            long id,
+            String messageId,
+            Undecided pending,
+            boolean commit) {
+        // A restore or a recovery can give the id of a lost half message to another one. The answer
+        // to a check is exempt, because clients differ in the id that they send with it.
+        boolean ofOtherMessage =
+                pending.checks.get() == 0
+                        && pending.messageIdHash != 0
+                        && !messageId.isEmpty()
+                        && messageId.hashCode() != pending.messageIdHash;
+        if (ofOtherMessage || !pending.group.equals(new GroupId(caller.tenant(), group))) {
             return completedFuture(false);
         }
         caller.require(Operation.WRITE, ResourceType.TOPIC, pending.topic.name());

@@ -139,6 +139,7 @@ record ProducerMethods(Services services) {
                                 request.caller(),
                                 name,
                                 Long.parseLong(end.transactionId()),
+                                end.messageId(),
                                 end.commit())
                         .thenApply(_ -> Responses.status(Status.OK)));
     }

@@ -309,6 +309,7 @@ final class SendHandler {
                                         request.caller(),
                                         fields.text("producerGroup"),
                                         id,
+                                        fields.text("msgId", ""),
                                         decision == COMMIT);
         request.after(
                 ended,

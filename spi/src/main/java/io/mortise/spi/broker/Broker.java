@@ -93,11 +93,8 @@ public interface Broker {
     /** Allocates a block of ids for idempotent producers. The ids are never allocated again. */
     CompletionStage<ProducerIdBlock> allocateProducerIds();
 
-    /**
-     * Returns the first producer id after the last restore or recovery, or 0 if there was none.
-     * Acknowledged records and epochs of the producers with lower ids may have been lost.
-     */
-    long firstIntactProducerId();
+    /** Returns what the last restore or recovery may have lost. */
+    Loss lastLoss();
 
     /**
      * Returns the directories in which this node's storage engines keep their logs, ordered by
@@ -165,6 +162,18 @@ public interface Broker {
 
     /** The producer ids from {@code first} to {@code first + count - 1}, inclusive. */
     record ProducerIdBlock(long first, int count) {}
+
+    /**
+     * The bounds of a loss of acknowledged data.
+     *
+     * @param leaderEpoch records may be missing at the {@linkplain Partition#endOffsetOf end} of
+     *     this epoch, and later records have their offsets
+     * @param firstIntactProducerId records and epochs of producers with lower ids may be missing
+     */
+    record Loss(int leaderEpoch, long firstIntactProducerId) {
+        /** The value for data that was never restored or recovered. */
+        public static final Loss NONE = new Loss(-1, 0);
+    }
 
     /**
      * Deletes the persistent sessions, the retained messages, the consumer groups without members,

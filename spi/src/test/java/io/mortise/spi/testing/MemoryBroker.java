@@ -213,8 +213,8 @@ public final class MemoryBroker implements ProtocolContextStub, BrokerStub, Mess
     }
 
     @Override
-    public long firstIntactProducerId() {
-        return 0;
+    public Loss lastLoss() {
+        return Loss.NONE;
     }
 
     @Override

@@ -15,7 +15,6 @@ import org.apache.kafka.common.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -107,10 +106,8 @@ final class FaultRun implements AutoCloseable {
         return fault;
     }
 
-    /** Accepts the loss of all that the cluster has acknowledged after a time. */
-    void acceptLossAfter(Instant time) {
-        long nanos = System.nanoTime() - Duration.between(time, Instant.now()).toNanos();
-        workloads.forEach(it -> it.forgetAfter(nanos));
+    void accept(LostEnd loss) {
+        workloads.forEach(it -> it.accept(loss));
     }
 
     /** Waits until each publisher has an acknowledgement of a message sent after the fault. */

@@ -13,7 +13,6 @@ import io.mortise.tests.cluster.History.Stored;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -21,7 +20,6 @@ import java.util.Set;
 final class Recorder {
     private final List<Send> sends = new ArrayList<>();
     private final List<Delivery> deliveries = new ArrayList<>();
-    private final Set<String> repeatable = new HashSet<>();
     private @Nullable Throwable lastError;
 
     /** One send. Its outcome is unknown until {@link #end} is called. */
@@ -96,30 +94,7 @@ final class Recorder {
     }
 
     synchronized void delivered(String value, int partition, long offset, boolean settled) {
-        if (!repeatable.remove(value)) {
-            deliveries.add(new Delivery(value, partition, offset, settled, System.nanoTime()));
-        }
-    }
-
-    /**
-     * Records that the broker may have lost all that it did after a time. The outcome of later
-     * sends is then unknown, and later deliveries may be repeated once.
-     */
-    synchronized void forgetAfter(long nanos) {
-        Set<String> uncertain = new HashSet<>();
-        for (int number = 0; number < sends.size(); number++) {
-            Send send = sends.get(number);
-            if (send.outcome() == Outcome.UNKNOWN || send.endNanos() > nanos) {
-                uncertain.add(send.value());
-                if (send.outcome() == Outcome.DONE) {
-                    complete(number, Outcome.UNKNOWN, NONE);
-                }
-            }
-        }
-        deliveries.removeIf(it -> it.nanos() > nanos && uncertain.contains(it.value()));
-        deliveries.stream()
-                .filter(it -> it.nanos() > nanos)
-                .forEach(it -> repeatable.add(it.value()));
+        deliveries.add(new Delivery(value, partition, offset, settled, System.nanoTime()));
     }
 
     synchronized int deliveryCount() {

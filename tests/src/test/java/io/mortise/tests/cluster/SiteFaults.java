@@ -8,6 +8,7 @@ import io.mortise.tests.cluster.ClusterNetwork.Link;
 import io.mortise.tests.cluster.History.Fault;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -34,9 +35,11 @@ record SiteFaults(ClusterNetwork network, ClusterProcesses cluster, FaultRun run
         Matcher time =
                 COMPLETE.matcher(cluster.node(standby).command("cluster", "promote", "--dry-run"));
         assertThat(time.find()).isTrue();
-        run.acceptLossAfter(Instant.parse(time.group(1)));
+        Duration lag = Duration.between(Instant.parse(time.group(1)), Instant.now());
+        long completeNanos = System.nanoTime() - lag.toNanos();
         promote(standby, "--force");
         run.awaitProgress(fault);
+        run.accept(new LostEnd(completeNanos, fault.nanos(), System.nanoTime()));
     }
 
     /** Switches between the standby and the active node, which becomes the next standby. */

@@ -6,6 +6,8 @@ import io.mortise.tests.cluster.ClientLoop.Client;
 import io.mortise.tests.cluster.History.Guarantee;
 import io.mortise.tests.cluster.History.Stored;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Set;
 
@@ -16,6 +18,7 @@ final class Workload {
     private final Recorder recorder = new Recorder();
     private final ClientLoop publisher;
     private final ClientLoop consumer;
+    private @Nullable LostEnd loss;
 
     Workload(String topic, Client publisher, Client consumer, Guarantee... guarantees) {
         this.topic = topic;
@@ -41,9 +44,8 @@ final class Workload {
         return guarantees.contains(Guarantee.DELIVERED_LIVE);
     }
 
-    /** See {@link Recorder#forgetAfter}. */
-    void forgetAfter(long nanos) {
-        recorder.forgetAfter(nanos);
+    void accept(LostEnd loss) {
+        this.loss = loss;
     }
 
     /** Returns what the clients have observed so far. */
@@ -52,7 +54,8 @@ final class Workload {
     }
 
     History history(List<Stored> stored) {
-        return recorder.history(topic, guarantees, stored);
+        History all = recorder.history(topic, guarantees, stored);
+        return loss == null ? all : loss.removeFrom(all);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
+import io.mortise.spi.broker.Broker.Loss;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -48,14 +49,9 @@ public final class RestoreMark {
         return records;
     }
 
-    /** Like {@link #read}, for the last mark that was not lossless. */
-    public static int lostEpoch(MetadataImage image) {
-        return (int) find(image, LOST_EPOCH, -1);
-    }
-
-    /** See {@link io.mortise.spi.broker.Broker#firstIntactProducerId}. */
-    public static long firstIntactProducerId(MetadataImage image) {
-        return find(image, PRODUCERS, 0);
+    /** Returns the bounds of the last mark that was not lossless. */
+    public static Loss lastLoss(MetadataImage image) {
+        return new Loss((int) find(image, LOST_EPOCH, -1), find(image, PRODUCERS, 0));
     }
 
     /** Returns the epoch, or -1 if there is no mark. */

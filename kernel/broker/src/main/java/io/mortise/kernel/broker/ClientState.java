@@ -92,7 +92,7 @@ public final class ClientState {
                                 index,
                                 new BrokerSessionMetadata(security, quotas)),
                         SessionRegistry::close);
-        sessions.setLostEpoch(RestoreMark.lostEpoch(environment.metadata().image()));
+        sessions.setLostEpoch(RestoreMark.lastLoss(environment.metadata().image()).leaderEpoch());
     }
 
     /** Opens the session index, or returns null if sessions stay in memory. */

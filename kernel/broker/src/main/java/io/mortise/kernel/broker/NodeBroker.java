@@ -188,8 +188,8 @@ final class NodeBroker implements Broker {
     }
 
     @Override
-    public long firstIntactProducerId() {
-        return RestoreMark.firstIntactProducerId(metadata.image());
+    public Loss lastLoss() {
+        return RestoreMark.lastLoss(metadata.image());
     }
 
     @Override

@@ -74,8 +74,8 @@ record StatelessBroker(
     }
 
     @Override
-    public long firstIntactProducerId() {
-        return RestoreMark.firstIntactProducerId(link.metadata().image());
+    public Loss lastLoss() {
+        return RestoreMark.lastLoss(link.metadata().image());
     }
 
     @Override

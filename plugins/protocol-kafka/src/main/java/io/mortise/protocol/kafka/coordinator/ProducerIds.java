@@ -44,9 +44,9 @@ public final class ProducerIds {
         return next++;
     }
 
-    /** See {@link Broker#firstIntactProducerId}. */
+    /** See {@link Broker#lastLoss}. */
     long firstIntact() {
-        return broker.firstIntactProducerId();
+        return broker.lastLoss().firstIntactProducerId();
     }
 
     private synchronized CompletableFuture<Void> allocation() {

@@ -148,8 +148,8 @@ public final class FakeBroker implements BrokerStub, ProtocolContextStub, AutoCl
     }
 
     @Override
-    public long firstIntactProducerId() {
-        return 0;
+    public Loss lastLoss() {
+        return Loss.NONE;
     }
 
     @Override

@@ -148,8 +148,8 @@ final class FakeBroker implements BrokerStub, SecurityStub, Sessions, MemoryBudg
     }
 
     @Override
-    public long firstIntactProducerId() {
-        return 0;
+    public Loss lastLoss() {
+        return Loss.NONE;
     }
 
     @Override

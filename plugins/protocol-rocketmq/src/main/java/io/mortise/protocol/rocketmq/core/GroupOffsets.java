@@ -7,6 +7,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Records;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
@@ -63,6 +64,11 @@ public final class GroupOffsets {
     private final Scheduler scheduler;
     private final Map<GroupId, Map<QueueId, Long>> groups = new ConcurrentHashMap<>();
     private final Set<Key> unwritten = ConcurrentHashMap.newKeySet();
+
+    /** The offsets from before the last loss, whose consumers may have read lost messages. */
+    private final Set<Key> unresumed = ConcurrentHashMap.newKeySet();
+
+    private final int lostEpoch;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final ReentrantLock writing = new ReentrantLock();
     private volatile boolean loaded;
@@ -72,6 +78,7 @@ public final class GroupOffsets {
         this.topics = context.broker().topics();
         this.scheduler = context.scheduler();
         this.memory = context.broker().memory();
+        this.lostEpoch = context.broker().lastLoss().leaderEpoch();
     }
 
     /**
@@ -79,7 +86,15 @@ public final class GroupOffsets {
      */
     void load() {
         try {
-            log.replay((key, offset) -> set(Key.parse(key), offset));
+            log.replay(
+                    lostEpoch,
+                    (text, offset, beforeLoss) -> {
+                        Key key = Key.parse(text);
+                        set(key, offset);
+                        if (beforeLoss && offset >= 0) {
+                            unresumed.add(key);
+                        }
+                    });
             loaded = true;
             forgetDeletedTopics();
         } catch (RefusedException refused) {
@@ -135,6 +150,34 @@ public final class GroupOffsets {
         change(new Key(group, new QueueId(topic.id(), partition)), offset);
     }
 
+    /** Like {@link #commit}, for a consumer. An offset among lost messages is ignored. */
+    public void commitConsumed(GroupId group, Topic topic, int partition, long offset) {
+        if (unresumed.contains(new Key(group, new QueueId(topic.id(), partition)))
+                && (offset == get(group, topic, partition)
+                        || offset > endBeforeLoss(Catalog.partition(topic, partition)))) {
+            return;
+        }
+        commit(group, topic, partition, offset);
+    }
+
+    /**
+     * Returns the offset from which a consumer that asks for {@code offset} must read. One that has
+     * read messages which a restore or a recovery has lost would otherwise skip those that have
+     * taken their offsets.
+     */
+    public long resume(GroupId group, Partition partition, long offset) {
+        if (lostEpoch < 0) {
+            return offset;
+        }
+        requireLoaded();
+        var key = new Key(group, new QueueId(partition.topic().id(), partition.index()));
+        return unresumed.remove(key) ? Math.min(offset, endBeforeLoss(partition)) : offset;
+    }
+
+    private long endBeforeLoss(Partition partition) {
+        return Math.max(partition.endOffsetOf(lostEpoch).endOffset(), partition.logStartOffset());
+    }
+
     /** Returns false for a group's first offset in a topic while the heap is full. */
     public boolean hasRoom(GroupId group, Topic topic) {
         return !memory.isFull()
@@ -187,6 +230,7 @@ public final class GroupOffsets {
     }
 
     private boolean set(Key key, long offset) {
+        unresumed.remove(key);
         Map<QueueId, Long> offsets =
                 groups.computeIfAbsent(key.group(), _ -> new ConcurrentHashMap<>());
         Long before = offset < 0 ? offsets.remove(key.queue()) : offsets.put(key.queue(), offset);

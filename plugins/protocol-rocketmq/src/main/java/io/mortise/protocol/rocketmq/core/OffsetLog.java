@@ -32,7 +32,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 
 /**
  * The compacted topic that persists group offsets. It is created by the first write. All methods
@@ -56,11 +55,16 @@ final class OffsetLog {
         this.aside = context.scheduler()::execute;
     }
 
-    /**
-     * Passes each record to the callback, oldest first, as its key and its offset, or -1 for a
-     * deleted offset.
-     */
-    void replay(BiConsumer<String, Long> each) throws InterruptedException {
+    /** Receives the records of the log, oldest first. */
+    interface Entries {
+        /**
+         * @param offset the group's offset, or -1 if it was deleted
+         * @param beforeLoss true if later records may have been lost in a restore or a recovery
+         */
+        void accept(String key, long offset, boolean beforeLoss);
+    }
+
+    void replay(int lostEpoch, Entries each) throws InterruptedException {
         Topic topic = topics.find(TenantId.DEFAULT, TOPIC);
         if (topic == null) {
             return;
@@ -70,7 +74,7 @@ final class OffsetLog {
         BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
         try (Records.Reader reader = records.reader(partition, loop::add)) {
             for (long offset = partition.logStartOffset(); offset < partition.highWatermark(); ) {
-                var read = new Replay(each);
+                var read = new Replay(each, partition.endOffsetOf(lostEpoch).endOffset());
                 reader.read(offset, READ_BYTES, read);
                 while (!read.next.isDone()) {
                     loop.take().run();
@@ -85,10 +89,12 @@ final class OffsetLog {
     }
 
     private static final class Replay implements Records.Visitor {
-        private final BiConsumer<String, Long> each;
+        private final Entries each;
+        private final long lossOffset;
         private final CompletableFuture<Long> next = new CompletableFuture<>();
 
-        Replay(BiConsumer<String, Long> each) {
+        Replay(Entries each, long lossOffset) {
+            this.lossOffset = lossOffset;
             this.each = each;
         }
 
@@ -97,7 +103,8 @@ final class OffsetLog {
             ByteBuf value = message.payload();
             each.accept(
                     message.address().toString().substring(TOPIC.length() + 1),
-                    value.isReadable() ? value.getLong(value.readerIndex()) : -1);
+                    value.isReadable() ? value.getLong(value.readerIndex()) : -1,
+                    message.offset() < lossOffset);
             return true;
         }
 

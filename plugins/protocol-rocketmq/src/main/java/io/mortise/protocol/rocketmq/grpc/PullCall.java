@@ -51,7 +51,8 @@ final class PullCall implements Records.Visitor {
             Request request,
             Requests.PullMessage pull,
             Partition partition,
-            Filter filter) {
+            Filter filter,
+            long offset) {
         this.services = services;
         this.request = request;
         this.pull = pull;
@@ -59,7 +60,7 @@ final class PullCall implements Records.Visitor {
         this.filter = filter;
         this.origins = new OriginCheck(request.caller(), services.names(), partition.topic());
         this.reader = services.records().reader(partition, request.loop());
-        this.offset = pull.offset();
+        this.offset = offset;
     }
 
     void start(long waitMillis) {

@@ -22,18 +22,19 @@ import io.mortise.spi.broker.Topic;
 record PullMethods(Services services, RequestResolver lookups) {
     void pull(Request request) {
         var pull = Requests.PullMessage.read(request.bytes());
-        services.groups().requireConsuming(lookups.group(request, pull.group()));
+        GroupId group = lookups.group(request, pull.group());
+        services.groups().requireConsuming(group);
         Partition partition = partition(request, pull.queue());
         require(pull.batchSize() > 0, Code.BAD_REQUEST, "batch_size must be at least 1");
-        if (pull.offset() < partition.logStartOffset()
-                || pull.offset() > partition.highWatermark()) {
+        long offset = services.offsets().resume(group, partition, pull.offset());
+        if (offset < partition.logStartOffset() || offset > partition.highWatermark()) {
             throw new StatusException(
                     Code.ILLEGAL_OFFSET,
                     "the offset is outside the queue's range of %d to %d"
                             .formatted(partition.logStartOffset(), partition.highWatermark()));
         }
         Filter filter = lookups.filter(pull.filter());
-        new PullCall(services, request, pull, partition, filter)
+        new PullCall(services, request, pull, partition, filter, offset)
                 .start(RequestResolver.waitMillis(request, pull.pollMillis()));
     }
 
@@ -43,7 +44,7 @@ record PullMethods(Services services, RequestResolver lookups) {
         Topic topic = lookups.readable(request, update.queue().topic());
         require(update.offset() >= 0, Code.ILLEGAL_OFFSET, "the offset must not be negative");
         services.offsets().admit(group, topic);
-        services.offsets().commit(group, topic, update.queue().id(), update.offset());
+        services.offsets().commitConsumed(group, topic, update.queue().id(), update.offset());
         request.answer(services.offsets().durable().thenApply(_ -> Responses.status(Status.OK)));
     }
 

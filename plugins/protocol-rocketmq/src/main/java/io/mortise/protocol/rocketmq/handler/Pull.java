@@ -120,6 +120,9 @@ final class Pull implements Records.Visitor {
         long reset =
                 remoting.resets()
                         .take(wanted.group(), partition.topic(), partition.index(), connection);
+        if (reset < 0) {
+            reset = remoting.services().offsets().resume(wanted.group(), partition, askedOffset);
+        }
         if (reset >= 0 && reset != askedOffset) {
             moved(reset, "OFFSET_RESET");
         } else if (offset < partition.logStartOffset()) {

@@ -67,7 +67,7 @@ public final class OffsetResets {
         offsets.admit(group, topic);
         Reset reset = pendingReset(group, topic, partition);
         if (reset == null || !holds(group, topic, partition, reset)) {
-            offsets.commit(group, topic, partition, offset);
+            offsets.commitConsumed(group, topic, partition, offset);
         }
     }
 

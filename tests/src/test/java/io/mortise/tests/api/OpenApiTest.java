@@ -15,10 +15,10 @@ import com.rabbitmq.client.Connection;
 
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.kernel.admin.AdminRouter;
-import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.ControlSocket;
 import io.mortise.tests.cluster.EmbeddedCluster;
 import io.mortise.tests.cluster.EmbeddedGroup;
 import io.swagger.v3.oas.models.SpecVersion;
@@ -225,15 +225,27 @@ class OpenApiTest {
                                 "remoteStorage: {store: directory}",
                                 (_, _) -> {})
                         .start()) {
-            String promotion =
-                    check(
-                            cluster.startStandby(3),
-                            "POST",
-                            "/cluster/promotion",
-                            "{\"planned\": true, \"preview\": true}");
-            return Stream.concat(Stream.of(promotion), removeGroupAndMember(cluster).stream())
+            return Stream.concat(
+                            Stream.of(previewPromotion(cluster)),
+                            removeGroupAndMember(cluster).stream())
                     .toList();
         }
+    }
+
+    private static String previewPromotion(EmbeddedCluster cluster) throws Exception {
+        cluster.startStandby(3);
+        Await.until(
+                "the standby",
+                () ->
+                        cluster.command(3, "cluster promote --planned --dry-run")
+                                .contains("can be promoted"));
+        String path = "/cluster/promotion";
+        String json = "{\"planned\": true, \"preview\": true}";
+        var response = new ControlSocket(cluster.data(3)).send("POST", "/api/v1" + path, json);
+        JsonNode answer = LiveApi.JSON.readTree(response.body());
+
+        assertThat(response.status()).as("%s", answer).isEqualTo(200);
+        return api.contract().check("POST", path, json.getBytes(UTF_8), 200, answer);
     }
 
     private static List<String> removeGroupAndMember(EmbeddedCluster cluster) throws Exception {
@@ -246,7 +258,7 @@ class OpenApiTest {
                 Await.until(
                         "the pool", () -> cluster.command(0, "connector pool").contains("1000"));
                 shown = check(cluster, "GET", "/connector-pool");
-                changed = check(cluster.active(), "PUT", "/connector-pool", "{\"fallBack\": true}");
+                changed = check(cluster, "PUT", "/connector-pool", "{\"fallBack\": true}");
             }
             Await.until("no nodes", () -> !cluster.command(0, "connector pool").contains("1000"));
             return List.of(
@@ -254,11 +266,7 @@ class OpenApiTest {
                     changed,
                     check(cluster, "DELETE", "/connector-pool"),
                     check(cluster, "GET", "/cluster/groups/1"),
-                    check(
-                            cluster.active(),
-                            "POST",
-                            "/cluster/groups/1/delete",
-                            "{\"preview\": true}"),
+                    check(cluster, "POST", "/cluster/groups/1/delete", "{\"preview\": true}"),
                     check(cluster, "DELETE", "/cluster/groups/1"),
                     check(cluster, "DELETE", "/cluster/members/" + cluster.passive()));
         }
@@ -266,16 +274,16 @@ class OpenApiTest {
 
     private static String check(EmbeddedCluster cluster, String method, String path)
             throws Exception {
-        return check(cluster.active(), method, path, "");
+        return check(cluster, method, path, "");
     }
 
-    private static String check(EmbeddedBroker node, String method, String path, String json)
+    private static String check(EmbeddedCluster cluster, String method, String path, String json)
             throws Exception {
         byte[] body = json.getBytes(UTF_8);
         String type = json.isEmpty() ? null : "application/json";
         var request = new Administration.Request(method, "/api/v1" + path, Map.of(), type, body);
         Administration.Response response =
-                node.administration().handle(request).toCompletableFuture().get();
+                cluster.active().administration().handle(request).toCompletableFuture().get();
         JsonNode answer = LiveApi.JSON.readTree(response.body());
 
         assertThat(response.status()).as("%s", answer).isEqualTo(200);

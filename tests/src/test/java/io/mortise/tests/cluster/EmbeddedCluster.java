@@ -284,7 +284,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         return List.copyOf(running.keySet());
     }
 
-    Path data(int id) {
+    public Path data(int id) {
         return folder.resolve("node" + id);
     }
 

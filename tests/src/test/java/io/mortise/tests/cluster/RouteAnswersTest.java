@@ -19,15 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.net.URI;
-import java.net.UnixDomainSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -173,7 +169,9 @@ class RouteAnswersTest {
                                         + Base64.getEncoder()
                                                 .encodeToString(
                                                         (it + ":" + PASSWORD).getBytes(UTF_8))));
-        var statuses = new StringBuilder(command(node, method, path, body));
+        var statuses =
+                new StringBuilder()
+                        .append(new ControlSocket(node.data).send(method, path, body).status());
         for (String login : logins) {
             var request =
                     HttpRequest.newBuilder(
@@ -188,19 +186,5 @@ class RouteAnswersTest {
             statuses.append(' ').append(response.statusCode());
         }
         return statuses.toString();
-    }
-
-    /** Returns the status of a request to the control socket. */
-    private static String command(Node node, String method, String path, String body)
-            throws IOException {
-        try (var socket =
-                SocketChannel.open(UnixDomainSocketAddress.of(node.data.resolve("control.sock")))) {
-            String request =
-                    "%s %s HTTP/1.1\r\nContent-Length: %d\r\n\r\n%s"
-                            .formatted(method, path, body.length(), body);
-            Channels.newOutputStream(socket).write(request.getBytes(UTF_8));
-            String response = new String(Channels.newInputStream(socket).readAllBytes(), UTF_8);
-            return response.split(" ", 3)[1];
-        }
     }
 }

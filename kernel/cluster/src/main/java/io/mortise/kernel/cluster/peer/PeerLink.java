@@ -195,6 +195,7 @@ public final class PeerLink implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
+        RelayIntake.prepare(channel);
         loop.track(channel);
         if (connections.size() >= MAX_CONNECTIONS) {
             LOG.debug("Closing {}: the peer link has {} connections", channel, MAX_CONNECTIONS);
@@ -203,7 +204,6 @@ public final class PeerLink implements AutoCloseable {
         }
         connections.add(channel);
         channel.closeFuture().addListener(_ -> connections.remove(channel));
-        RelayIntake.prepare(channel);
         // The timeout follows the codec, so only a complete frame resets it. It therefore also
         // limits the greeting, the TLS handshake and a frame that arrives byte by byte.
         channel.pipeline()

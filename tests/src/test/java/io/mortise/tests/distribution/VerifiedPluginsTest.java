@@ -8,7 +8,6 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.BundleFile;
 import io.mortise.kernel.plugin.PluginHost;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,15 +18,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** What {@code plugin verify} asks of others, the shipped plugins do. */
-@Tag("system")
 final class VerifiedPluginsTest {
     @TempDir Path data;
 
     @Test
     void nothingIsWrongWithTheShippedPlugins() throws Exception {
         try (var broker = EmbeddedBroker.builder(data).plugins("storage-segment").start()) {
-            for (Path bundle : Shipped.bundles()) {
-                assertThat(findings(broker.plugins(), bundle)).as(bundle.toString()).isEmpty();
+            for (String folder : List.of("plugins", "connectors")) {
+                for (Path bundle : Shipped.jars(folder)) {
+                    assertThat(findings(broker.plugins(), bundle)).as(bundle.toString()).isEmpty();
+                }
             }
         }
     }

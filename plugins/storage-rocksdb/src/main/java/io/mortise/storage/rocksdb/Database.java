@@ -56,6 +56,15 @@ final class Database implements AutoCloseable {
     /** Limits the tables that pile up without merges, because each read opens all of them. */
     private static final int MAX_UNMERGED_TABLES = 256;
 
+    /**
+     * The size of the tables in the first two levels, which grows by {@link #TABLE_GROWTH} with
+     * each further level. Only a table that lies within a deleted log is freed without a
+     * compaction, so tables are as small as the number of open files allows.
+     */
+    private static final long TABLE_BYTES = 4 << 20;
+
+    private static final int TABLE_GROWTH = 4;
+
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
     /** The version of the data format, which the README describes. */
@@ -159,6 +168,8 @@ final class Database implements AutoCloseable {
                 .setArenaBlockSize(Math.min(buffer / 8, 256 << 10))
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)
+                .setTargetFileSizeBase(TABLE_BYTES)
+                .setTargetFileSizeMultiplier(TABLE_GROWTH)
                 .setTableFormatConfig(table);
     }
 

@@ -17,6 +17,7 @@ import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.StorageEngine;
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.ForwardingFileLayer;
@@ -31,6 +32,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -189,6 +191,42 @@ class RocksEngineTest {
             TestBatches.append(again, EPOCH, 1, 50, 2);
             round(engine);
             assertThat(again.endOffset()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aDeletedLogFreesMostOfItsSpaceOnAFullDisk() throws Exception {
+        try (RocksEngine engine = open()) {
+            List<LogStorage> logs = List.of(log(engine, 1), log(engine, 2), log(engine, 3));
+            for (int i = 0; i < 600; i++) {
+                TestBatches.append(logs.get(i % 3), EPOCH, 1, 100_000, i);
+                round(engine);
+            }
+        }
+        try (RocksEngine engine = open()) {
+            log(engine, 1);
+            Await.until("merged tables", () -> tableSizes().stream().allMatch(it -> it < 5 << 20));
+            usableBytes = 0;
+            long before = tableBytes();
+
+            engine.deleteLog(new LogId(TenantId.DEFAULT, new TopicId(new UUID(1, 2)), 0, 0));
+
+            Await.until("half of the log's 20 MB", () -> before - tableBytes() > 10_000_000);
+            assertThat(log(engine, 3).endOffset()).isEqualTo(200);
+        }
+    }
+
+    private long tableBytes() {
+        return tableSizes().stream().mapToLong(it -> it).sum();
+    }
+
+    private List<Long> tableSizes() {
+        try (Stream<Path> files = Files.list(directory.resolve("db"))) {
+            return files.filter(it -> it.toString().endsWith(".sst"))
+                    .map(it -> it.toFile().length())
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

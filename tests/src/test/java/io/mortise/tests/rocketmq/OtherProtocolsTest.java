@@ -300,6 +300,43 @@ class OtherProtocolsTest {
                 .containsExactly("kafka");
     }
 
+    @Test
+    void aConfirmedDeletionNeverDiscardsALaterCommit() throws Exception {
+        clients.producer().send(message("raced", "x"));
+        try (var wire = new WireClient(broker.port("rocketmq"))) {
+            for (int round = 0; round < 100; round++) {
+                String queue = "consumerGroup=raced topic=raced queueId=0";
+                wire.call(15, queue + " commitOffset=0", "");
+                String path = "/api/v1/groups/raced/delete-offsets";
+                JsonNode preview =
+                        new ObjectMapper()
+                                .readTree(
+                                        RocketBroker.administer(
+                                                broker,
+                                                "POST",
+                                                path,
+                                                "{\"topic\": \"raced\", \"preview\": true}"));
+                String body =
+                        "{\"topic\": \"raced\", \"bounds\": %s}"
+                                .formatted(preview.at("/loss/bounds"));
+                var deletion =
+                        broker.administration()
+                                .handle(
+                                        new Administration.Request(
+                                                "POST",
+                                                path,
+                                                Map.of(),
+                                                "application/json",
+                                                body.getBytes(UTF_8)));
+
+                wire.call(15, queue + " commitOffset=1", "");
+
+                assertThat(deletion.toCompletableFuture().join().status()).isIn(200, 409);
+                assertThat(wire.call(14, queue, "").getExtFields()).containsEntry("offset", "1");
+            }
+        }
+    }
+
     /**
      * @param query name, value, name, value
      */

@@ -13,10 +13,11 @@ import io.mortise.protocol.rocketmq.handler.Remoting;
 import io.mortise.protocol.rocketmq.pop.PopQueues;
 import io.mortise.protocol.rocketmq.session.RemotingConnection;
 import io.mortise.protocol.rocketmq.tls.OptionalTls;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.Connection;
-import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroupHolds;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -32,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 
 /** A running instance of the plugin, which owns the listeners and client connections. */
 final class RocketMqServer
-        implements Protocol, ConsumerGroupChanges, TopicNaming, TenantSettings, TenantRestrictions {
+        implements Protocol, ConsumerGroupHolds, TopicNaming, TenantSettings, TenantRestrictions {
     private static final int DEFAULT_PORT = 9876;
 
     /** Clients with {@code vipChannelEnabled} connect two ports below the broker's address. */
@@ -116,6 +117,11 @@ final class RocketMqServer
     @Override
     public CompletionStage<Group> group(TenantId tenant, String name) {
         return groups.group(tenant, name);
+    }
+
+    @Override
+    public CompletionStage<Registration> holdCommits(TenantId tenant, String name) {
+        return groups.holdCommits(tenant, name);
     }
 
     @Override

@@ -5,6 +5,7 @@ package io.mortise.protocol.rocketmq.core;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
@@ -26,10 +27,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The committed offsets of consumer groups. A commit is visible immediately and written within a
@@ -58,11 +61,15 @@ public final class GroupOffsets {
         }
     }
 
+    /** The latest delayed commit for each queue of a held group, and the end of the hold. */
+    private record Hold(Map<QueueId, Long> commits, CompletableFuture<Void> ended) {}
+
     private final OffsetLog log;
     private final Topics topics;
     private final MemoryBudget memory;
     private final Scheduler scheduler;
     private final Map<GroupId, Map<QueueId, Long>> groups = new ConcurrentHashMap<>();
+    private final Map<GroupId, Hold> holds = new ConcurrentHashMap<>();
     private final Set<Key> unwritten = ConcurrentHashMap.newKeySet();
 
     /** The offsets from before the last loss, whose consumers may have read lost messages. */
@@ -137,17 +144,60 @@ public final class GroupOffsets {
     }
 
     /**
-     * Commits an offset. Throws an INVALID_REQUEST refusal if the queue does not exist or the
-     * offset is negative.
+     * Commits a client's offset, now or when the {@linkplain #hold hold} on its group ends. Throws
+     * an INVALID_REQUEST refusal if the queue does not exist or the offset is negative.
      */
-    public void commit(GroupId group, Topic topic, int partition, long offset) {
+    public synchronized void commit(GroupId group, Topic topic, int partition, long offset) {
+        QueueId queue = checked(topic, partition, offset);
+        Hold hold = holds.get(group);
+        if (hold == null) {
+            change(new Key(group, queue), offset);
+        } else {
+            hold.commits().put(queue, offset);
+        }
+    }
+
+    /** Like {@link #commit}, for the broker's own changes, which no hold delays. */
+    public void store(GroupId group, Topic topic, int partition, long offset) {
+        change(new Key(group, checked(topic, partition, offset)), offset);
+    }
+
+    private QueueId checked(Topic topic, int partition, long offset) {
         requireLoaded();
         Catalog.checkQueue(topic, partition);
         if (offset < 0) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST, "the offset " + offset + " is negative");
         }
-        change(new Key(group, new QueueId(topic.id(), partition)), offset);
+        return new QueueId(topic.id(), partition);
+    }
+
+    /** Delays the commits of a group that is not held, until the result is closed. */
+    public synchronized Registration hold(GroupId group) {
+        var hold = new Hold(new HashMap<>(), new CompletableFuture<>());
+        holds.put(group, hold);
+        return () -> {
+            synchronized (this) {
+                hold.commits().forEach((queue, offset) -> change(new Key(group, queue), offset));
+                hold.commits().clear();
+                holds.remove(group, hold);
+            }
+            hold.ended().complete(null);
+        };
+    }
+
+    /** Starts an action now, or on the executor when the hold on a group has ended. */
+    public <T> CompletionStage<T> afterHold(
+            GroupId group, Executor executor, Supplier<CompletionStage<T>> action) {
+        Hold hold = holds.get(group);
+        return hold == null
+                ? action.get()
+                : hold.ended().thenComposeAsync(_ -> afterHold(group, executor, action), executor);
+    }
+
+    /** Like {@link #durable()}, but also waits for the delayed commits of a group. */
+    public CompletionStage<Void> durable(GroupId group) {
+        return afterHold(group, scheduler::execute, this::durable);
     }
 
     /** Like {@link #commit}, for a consumer. An offset among lost messages is ignored. */

@@ -45,7 +45,8 @@ record PullMethods(Services services, RequestResolver lookups) {
         require(update.offset() >= 0, Code.ILLEGAL_OFFSET, "the offset must not be negative");
         services.offsets().admit(group, topic);
         services.offsets().commitConsumed(group, topic, update.queue().id(), update.offset());
-        request.answer(services.offsets().durable().thenApply(_ -> Responses.status(Status.OK)));
+        request.answer(
+                services.offsets().durable(group).thenApply(_ -> Responses.status(Status.OK)));
     }
 
     void getOffset(Request request) {

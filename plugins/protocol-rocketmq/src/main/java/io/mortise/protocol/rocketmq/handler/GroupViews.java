@@ -12,9 +12,10 @@ import io.mortise.protocol.rocketmq.pop.PopQueues.Standing;
 import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroupHolds;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** Exposes RocketMQ consumer groups to Mortise's own administration interfaces. Thread-safe. */
-public final class GroupViews implements ConsumerGroupChanges {
+public final class GroupViews implements ConsumerGroupHolds {
     private final Remoting remoting;
     private final Services services;
 
@@ -89,6 +90,11 @@ public final class GroupViews implements ConsumerGroupChanges {
                     }
                 });
         return positions;
+    }
+
+    @Override
+    public CompletionStage<Registration> holdCommits(TenantId tenant, String name) {
+        return completedFuture(services.offsets().hold(new GroupId(tenant, name)));
     }
 
     @Override

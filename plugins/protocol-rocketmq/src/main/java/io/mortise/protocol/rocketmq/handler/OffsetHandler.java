@@ -105,7 +105,7 @@ final class OffsetHandler {
         if (request.oneWay()) {
             request.reply();
         } else {
-            request.after(services.offsets().durable(), _ -> request.reply());
+            request.after(services.offsets().durable(group), _ -> request.reply());
         }
     }
 

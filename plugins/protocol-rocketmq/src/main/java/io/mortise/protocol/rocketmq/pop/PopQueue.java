@@ -324,7 +324,7 @@ final class PopQueue {
             positions.forEach(
                     at ->
                             services.offsets()
-                                    .commit(group, topic, at.partition(), at.firstUnsettled()));
+                                    .store(group, topic, at.partition(), at.firstUnsettled()));
         }
     }
 

@@ -251,6 +251,14 @@ public final class PopQueues implements Registration {
             Topic topic,
             EventExecutor loop,
             Function<PopQueue, CompletionStage<Boolean>> action) {
+        return services.offsets().afterHold(group, loop, () -> withNow(group, topic, loop, action));
+    }
+
+    private CompletionStage<Boolean> withNow(
+            GroupId group,
+            Topic topic,
+            EventExecutor loop,
+            Function<PopQueue, CompletionStage<Boolean>> action) {
         var key = new Key(group, topic.id());
         PopQueue queue = opened(open.get(key));
         if (closed) {

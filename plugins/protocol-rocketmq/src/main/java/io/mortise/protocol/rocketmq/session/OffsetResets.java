@@ -50,7 +50,7 @@ public final class OffsetResets {
      */
     public synchronized CompletionStage<Void> reset(
             GroupId group, Topic topic, int partition, long offset, List<Member> members) {
-        offsets.commit(group, topic, partition, offset);
+        offsets.store(group, topic, partition, offset);
         Set<RemotingConnection> broadcasting =
                 members.stream()
                         .filter(Member::broadcasting)

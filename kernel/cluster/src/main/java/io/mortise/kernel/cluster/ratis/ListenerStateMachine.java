@@ -112,6 +112,7 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
 
     /** Called when the server has started. */
     void started(RaftLog log) {
+        SegmentWriters.makeCloseWait(log);
         raftLog = log;
     }
 

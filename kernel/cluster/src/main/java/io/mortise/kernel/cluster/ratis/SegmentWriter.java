@@ -23,8 +23,7 @@ import java.util.zip.CRC32C;
  * byte to the page cache twice: first as a zero. This one uses direct I/O for large writes, because
  * the log is forced at once and rarely read.
  *
- * <p>Thread-safe: if a write takes over 3 s while the log closes, Ratis closes this writer from
- * another thread, and then frees its buffer.
+ * <p>Thread-safe, because the log is closed by another thread than the one that writes it.
  */
 final class SegmentWriter extends SegmentedRaftLogOutputStream {
     /** Writes of at least this size use direct I/O. */

@@ -76,9 +76,18 @@ final class SegmentWriters {
     }
 
     /**
-     * Waits until the thread of a closed log has ended. Ratis waits for only 3 s, after which a
-     * slow disk could still change the files of a log that was opened again. Called on any other
-     * thread.
+     * Makes Ratis wait for the thread of a log when it closes that log. By itself, it waits for
+     * only 3 s, and then frees the buffer that a write to a slow disk still uses.
+     */
+    static void makeCloseWait(RaftLog log) {
+        Object worker = get(WORKER, log);
+        var executor = (ExecutorService) get(EXECUTOR, worker);
+        set(EXECUTOR, worker, new AwaitedExecutor(executor, worker.toString()));
+    }
+
+    /**
+     * Waits until the thread of a closed log has ended, so that it cannot change the files of a log
+     * that is opened again. Called on any other thread.
      */
     static void awaitEnd(RaftLog log) {
         Object worker = get(WORKER, log);
@@ -90,11 +99,7 @@ final class SegmentWriters {
     private void replace(Object worker, SegmentedRaftLogOutputStream original) {
         try {
             original.close();
-            SegmentWriter writer = open((ByteBuffer) get(BUFFER, worker));
-            set(WRITER, worker, writer);
-            if (!(boolean) get(RUNNING, worker)) {
-                writer.close(); // Ratis may have closed the original, and freed the buffer.
-            }
+            set(WRITER, worker, open((ByteBuffer) get(BUFFER, worker)));
         } catch (IOException e) {
             LOG.error("Cannot reopen the current segment of the Raft log", e);
         }

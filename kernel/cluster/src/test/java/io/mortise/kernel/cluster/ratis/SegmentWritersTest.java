@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 @Tag("system")
 class SegmentWritersTest {
@@ -75,6 +77,12 @@ class SegmentWritersTest {
 
             assertThatThrownBy(() -> closed.get(6, TimeUnit.SECONDS))
                     .isInstanceOf(TimeoutException.class);
+            try (Stream<Path> files = Files.walk(directory)) {
+                assertThat(files.filter(it -> it.toString().contains("log_inprogress_")))
+                        .as("Ratis has not closed the writer, which would write the buffer")
+                        .singleElement()
+                        .matches(it -> it.toFile().length() < 100_000);
+            }
             member.holdsForces = false;
             closed.get();
             member.start();

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /** A subscriber ends with the newest value of every address, whatever was published meanwhile. */
 @Tag("no-rerun")
@@ -67,6 +68,29 @@ class RetainedStateTest {
         Client later = world.connected("s");
         later.subscribe("t/#", 1);
         assertThat(last(later)).isEqualTo(Map.of("t/a", "new", "t/c", "first"));
+    }
+
+    @Test
+    void aTombstoneThatIsRenewedDelaysTheDeletionOfNoOther() {
+        List<String> renewed = IntStream.range(0, 100).mapToObj(i -> "renewed/" + i).toList();
+        List<String> others = IntStream.range(0, 100).mapToObj(i -> "other/" + i).toList();
+        renewed.forEach(this::retainAndClear);
+        others.forEach(this::retainAndClear);
+
+        for (int round = 0; round < 6; round++) {
+            world.run(30_000);
+            renewed.forEach(this::retainAndClear);
+        }
+
+        List<String> keys = new ArrayList<>();
+        ((RetainedStore) world.registry.copies()).log().eachKey(keys::add);
+        assertThat(keys).noneMatch(it -> it.contains("other/")).hasSize(renewed.size() + 2);
+    }
+
+    private void retainAndClear(String address) {
+        retain(address, "set", 1);
+        retain(address, "", 1);
+        world.run(10);
     }
 
     /** Who finds a message gone by in its log finds it retained: on another thread, too. */

@@ -4,6 +4,8 @@ package io.mortise.tests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.spi.testing.Await;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +138,18 @@ final class LauncherTest {
     }
 
     @Test
+    void onlyExistingCachesAreUsedOnRequest() throws Exception {
+        assertThat(mortise("existing", "start", "--data", data.toString()).output())
+                .contains("kernel[start")
+                .doesNotContain("-XX:AOTCache");
+        assertThat(data.resolve("cache")).doesNotExist();
+
+        mortise("on", "train");
+        assertThat(mortise("existing", "start").output()).contains("-XX:AOTCache");
+        assertThat(mortise("existing", "status").output()).contains("-XX:AOTCache");
+    }
+
+    @Test
     void aTrainedHomeKeepsItsCacheWhenMovedAndUnpackedLater() throws Exception {
         assertThat(mortise("on", "train").exit()).isZero();
         home = Files.move(home, folder.resolve("elsewhere"));
@@ -202,6 +216,31 @@ final class LauncherTest {
     }
 
     @Test
+    void aTerminatedTrainingLeavesNoProcess() throws Exception {
+        Path running = folder.resolve("running");
+        jar(
+                "cli/training.jar",
+                "io.mortise.cli.training",
+                "Training",
+                "new java.io.File(\"%s\").mkdir(); Thread.currentThread().join();"
+                        .formatted(running));
+        var command = new ProcessBuilder(home.resolve("bin/mortise").toString(), "train");
+        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process launcher = command.start();
+        Await.until("the training", () -> Files.exists(running));
+        List<ProcessHandle> children = launcher.descendants().toList();
+
+        launcher.destroy();
+
+        assertThat(launcher.waitFor()).isEqualTo(143);
+        // A process that has ended but is not reaped yet has no command.
+        Await.until(
+                "the end of its processes",
+                () -> children.stream().allMatch(it -> it.info().command().isEmpty()));
+        assertThat(home.resolve("lib/cache")).isEmptyDirectory();
+    }
+
+    @Test
     void theRuntimeOfAPackageWinsOverEveryJdk() throws Exception {
         Path java = Files.createDirectories(home.resolve("runtime/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\necho own runtime\n");
@@ -248,6 +287,11 @@ final class LauncherTest {
 
         Files.writeString(file, "logs: {directories: [/cluster]}");
         assertThat(mortise("off", "start").output()).contains("-XX:+UseSerialGC");
+
+        Files.writeString(file, "");
+        Files.delete(asked);
+        environment = Map.of("MORTISE_cluster__peers", "[0@localhost:9093]");
+        assertThat(mortise("off", "start").output()).contains("-XX:+UseZGC");
     }
 
     @ParameterizedTest

@@ -203,6 +203,8 @@ public final class BrokerProcess implements AutoCloseable {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         if (home.equals(distribution())) {
             SharedAotCache.ensure(home);
+            // A broker with another collector would start a training that outlives the test.
+            builder.environment().putIfAbsent("MORTISE_AOT", "existing");
         } else {
             builder.environment().put("MORTISE_AOT", "off");
         }

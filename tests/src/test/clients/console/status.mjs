@@ -153,12 +153,14 @@ export async function listsKeepTheirChoices(blankQueue) {
   await page.waitForURL(/#\/audit\?user=ann$/);
 }
 
-export async function remediesFitAPhone() {
-  await open("attention");
-  await capturePage("remedies");
-  await page.setViewportSize({ ...DESKTOP, width: 390 });
-  assert.ok(await main.locator(".table").evaluate((it) => it.scrollWidth <= it.clientWidth));
-  await page.setViewportSize(DESKTOP);
+export async function remediesAndAuditFitAPhone() {
+  for (const name of ["attention", "audit"]) {
+    await open(name);
+    await capturePage(name);
+    await page.setViewportSize({ ...DESKTOP, width: 390 });
+    assert.ok(await main.locator(".table").evaluate((it) => it.scrollWidth <= it.clientWidth), name);
+    await page.setViewportSize(DESKTOP);
+  }
 }
 
 export async function testQuery(name, outcome) {

@@ -97,7 +97,7 @@ export function Audit() {
                         </small>
                       </>
                     ),
-                    "wide name mono",
+                    "wide name mono own-line",
                   ],
                   [
                     "Result",

@@ -197,7 +197,7 @@ class TrueStatusTest {
         assertThat(broker.command("status"))
                 .contains("queue-full 'full-091'", "queue-full 'full-10'", "length limit")
                 .doesNotContain("publisher-refused");
-        browser.step("remediesFitAPhone");
+        browser.step("remediesAndAuditFitAPhone");
         browser.step("causeOf", "full-091", "First messages");
     }
 

@@ -401,4 +401,27 @@ class GroupsTest {
                     "/groups?tenant=acme", it -> it.findValuesAsText("name").contains("quiet"));
         }
     }
+
+    @Test
+    void aTopicIsNotDeletedWhileItsGroupsAreUnknown(@TempDir Path folder) throws Exception {
+        try (var own = new LiveApi(folder)) {
+            for (String topic : List.of("early", "read", "empty")) {
+                own.post("/topics", "{'name': '%s'}".formatted(topic));
+            }
+            own.post("/messages", "{'topic': 'early', 'value': 'unread'}");
+            own.post("/messages", "{'topic': 'read', 'value': 'unread'}");
+            own.command(0, "plugin", "stop", "protocol-kafka");
+            own.command(0, "topic", "delete", "early");
+            own.command(0, "plugin", "start", "protocol-kafka");
+            own.post("/groups/away/create", "{'to': 'earliest', 'topic': 'read'}");
+            own.command(0, "plugin", "stop", "protocol-kafka");
+
+            assertThat(own.refused(409, "DELETE", "/topics/read", ""))
+                    .contains("unknown while protocol-kafka does not run");
+
+            own.command(0, "topic", "delete", "empty");
+            JsonNode preview = own.post("/topics/read/delete", "{'preview': true}");
+            own.post("/topics/read/delete", "{'bounds': %s}".formatted(preview.at("/loss/bounds")));
+        }
+    }
 }

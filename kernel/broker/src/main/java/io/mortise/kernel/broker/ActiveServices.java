@@ -248,7 +248,13 @@ final class ActiveServices {
                         List.of(
                                 new QueueReaders(topics, queues, protocols),
                                 new SessionReaders(topics, sessions, listeners),
-                                new GroupReaders(topics, protocols, readiness::hasStarted),
+                                new GroupReaders(
+                                        topics,
+                                        protocols,
+                                        readiness::hasStarted,
+                                        id ->
+                                                plugins.list().stream()
+                                                        .anyMatch(it -> it.id().equals(id))),
                                 new HeldMessageReaders(held.directory())));
         long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
         closings.add(

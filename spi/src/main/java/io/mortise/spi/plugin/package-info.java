@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The services that the kernel provides to plugins of every kind. */
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 @Export
 package io.mortise.spi.plugin;
 

@@ -3,6 +3,7 @@
 package io.mortise.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -142,6 +145,33 @@ class StartAndStopTest {
             Files.writeString(file, onlyMqtt);
 
             assertExitsWithError(broker, "no listener could be opened: plugin 'protocol-mqtt'");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    protocol-mqtt     | topicRewrite   | all old/# ^old/(.+ new/$1 | all old/# ^old/(.+)$ new/$1
+                    protocol-rocketmq | maxMessageSize | 0                         | 1MB
+                    protocol-amqp     | maxChannels    | 70000                     | 100
+                    """)
+    void configCheckNamesASettingThatThePluginRefuses(
+            String plugin, String key, String wrong, String right, @TempDir Path directory)
+            throws Exception {
+        String config = "plugins: {%s: {%s: '%s'}}\n";
+        try (var broker =
+                new BrokerProcess(
+                        directory.resolve("wrong"), config.formatted(plugin, key, wrong))) {
+            assertThatThrownBy(() -> broker.launcher("config", "check"))
+                    .hasMessageContaining("plugins." + plugin + ": ")
+                    .hasMessageContaining(key);
+        }
+        try (var broker =
+                new BrokerProcess(
+                        directory.resolve("right"), config.formatted(plugin, key, right))) {
+            assertThat(broker.launcher("config", "check")).contains("is valid");
         }
     }
 

@@ -94,6 +94,11 @@ public final class DiskFileLayer implements FileLayer {
         return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
     }
 
+    /** Creates a private directory among the system's temporary files. */
+    public static Path createTemporaryDirectory(String prefix) throws IOException {
+        return Files.createTempDirectory(prefix).toAbsolutePath();
+    }
+
     /** Returns a layer over a subdirectory, which is created if it is missing. */
     public DiskFileLayer below(String directory) throws IOException {
         return new DiskFileLayer(resolve(directory));

@@ -312,7 +312,7 @@ public final class EmbeddedBroker implements AutoCloseable {
 
         /**
          * Validates the configuration and its fit to the stored data as {@link #start} does, but
-         * creates no files and opens no ports.
+         * leaves no files and opens no ports.
          *
          * @return notices about settings that have no effect yet; empty if there are none
          * @throws io.mortise.spi.RefusedException for the first error

@@ -3,19 +3,27 @@
 package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.plugin.PluginConfig;
+import io.mortise.spi.plugin.SettingsCheck;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -24,6 +32,10 @@ import java.util.function.Predicate;
 public final class PresentPlugins {
     private final Map<String, PluginDescriptor> byId = new TreeMap<>();
     private final Set<String> shippedIds;
+
+    /** The shipped bundles that have a {@link SettingsCheck} and no installed version, by id. */
+    private final Map<String, Path> checkingJars = new HashMap<>();
+
     private final List<BundleFile> installedFiles;
 
     /**
@@ -34,10 +46,16 @@ public final class PresentPlugins {
      */
     public PresentPlugins(@Nullable Path shipped, Path installed) {
         if (shipped != null) {
-            addAll(shipped);
+            for (BundleFile file : addAll(shipped)) {
+                BundleContents contents = file.contents();
+                if (contents.services().containsKey(SettingsCheck.class.getName())) {
+                    checkingJars.put(contents.descriptor().id(), shipped.resolve(file.name()));
+                }
+            }
         }
         this.shippedIds = Set.copyOf(byId.keySet());
         this.installedFiles = addAll(installed);
+        installedFiles.forEach(it -> checkingJars.remove(it.contents().descriptor().id()));
     }
 
     /** Adds the plugins of a directory, and returns their files. */
@@ -136,9 +154,47 @@ public final class PresentPlugins {
                         (id, section) -> {
                             PluginDescriptor descriptor = byId.get(id);
                             if (descriptor != null) {
-                                PluginSettingsValidator.check(descriptor, section);
+                                PluginConfig settings =
+                                        PluginSettingsValidator.check(descriptor, section);
+                                notes.addAll(runCheck(id, section, settings));
                             }
                         });
         return notes;
+    }
+
+    /**
+     * Lets a plugin check its settings, in a framework whose files are temporary.
+     *
+     * @return a message if those cannot be written
+     */
+    private List<String> runCheck(String id, PluginSection section, PluginConfig settings) {
+        Path jar = checkingJars.get(id);
+        if (jar == null || section.settings().isEmpty()) {
+            return List.of();
+        }
+        try {
+            Path cache = DiskFileLayer.createTemporaryDirectory("mortise-check");
+            try (var bundle = StandaloneBundle.open(jar, cache)) {
+                ServiceLoader.load(SettingsCheck.class, bundle.loader())
+                        .forEach(it -> it.check(settings));
+            } finally {
+                DiskFileLayer.existing(Objects.requireNonNull(cache.getParent()))
+                        .deleteTree(String.valueOf(cache.getFileName()));
+            }
+        } catch (IllegalArgumentException | RefusedException invalid) {
+            String message =
+                    invalid instanceof RefusedException refused
+                            ? refused.refusal().message()
+                            : String.valueOf(invalid.getMessage());
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "%s: plugins.%s: %s"
+                            .formatted(section.where(), id, message.replace(id + ": ", "")));
+        } catch (IOException e) {
+            return List.of(
+                    "the settings of %s are checked only for their types: %s"
+                            .formatted(id, PlainFailure.text(e)));
+        }
+        return List.of();
     }
 }

@@ -3,6 +3,8 @@
 package io.mortise.protocol.amqp;
 
 import io.mortise.protocol.amqp.session.AmqpSettings;
+import io.mortise.spi.plugin.PluginConfig;
+import io.mortise.spi.plugin.SettingsCheck;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -12,7 +14,7 @@ import io.mortise.spi.protocol.WarmUpClient;
 import java.io.IOException;
 
 /** The plugin {@code protocol-amqp}. */
-public final class AmqpProtocol implements ProtocolProvider, WarmUpClient {
+public final class AmqpProtocol implements ProtocolProvider, WarmUpClient, SettingsCheck {
     static final String LISTENER = "amqp";
     private static final int PORT = 5672;
 
@@ -34,5 +36,10 @@ public final class AmqpProtocol implements ProtocolProvider, WarmUpClient {
     @Override
     public int exchangeMessages(Dialer broker, int messages) throws IOException {
         return AmqpTraffic.exchange(broker, messages);
+    }
+
+    @Override
+    public void check(PluginConfig config) {
+        AmqpSettings.from(config);
     }
 }

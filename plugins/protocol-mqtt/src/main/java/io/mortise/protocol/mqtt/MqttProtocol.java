@@ -4,6 +4,8 @@ package io.mortise.protocol.mqtt;
 
 import io.mortise.protocol.mqtt.rules.TopicRules;
 import io.mortise.protocol.mqtt.session.MqttSettings;
+import io.mortise.spi.plugin.PluginConfig;
+import io.mortise.spi.plugin.SettingsCheck;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -16,7 +18,7 @@ import java.io.IOException;
 
 /** The entry point of the {@code protocol-mqtt} plugin. */
 public final class MqttProtocol
-        implements ProtocolProvider, StatelessProtocolProvider, WarmUpClient {
+        implements ProtocolProvider, StatelessProtocolProvider, WarmUpClient, SettingsCheck {
     static final String LISTENER = "mqtt";
     private static final int PORT = 1883;
 
@@ -29,6 +31,12 @@ public final class MqttProtocol
                         LISTENER, PORT, new MqttDetector(), settings.connectTimeoutSeconds());
         server.listening(context.listen(spec, server::accept));
         return server;
+    }
+
+    @Override
+    public void check(PluginConfig config) {
+        MqttSettings.from(config);
+        TopicRules.from(config);
     }
 
     @Override

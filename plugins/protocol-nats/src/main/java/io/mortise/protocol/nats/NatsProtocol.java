@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.nats;
 
+import io.mortise.spi.plugin.PluginConfig;
+import io.mortise.spi.plugin.SettingsCheck;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
@@ -11,7 +13,8 @@ import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.protocol.StatelessProtocolProvider;
 
 /** The entry point of the plugin. */
-public final class NatsProtocol implements ProtocolProvider, StatelessProtocolProvider {
+public final class NatsProtocol
+        implements ProtocolProvider, StatelessProtocolProvider, SettingsCheck {
     private static final int DEFAULT_PORT = 4222;
     private static final int LOGIN_TIMEOUT_SECONDS = 30;
 
@@ -27,5 +30,10 @@ public final class NatsProtocol implements ProtocolProvider, StatelessProtocolPr
     @Override
     public Protocol startStateless(StatelessProtocolContext context) {
         return start(context);
+    }
+
+    @Override
+    public void check(PluginConfig config) {
+        NatsSettings.of(config);
     }
 }

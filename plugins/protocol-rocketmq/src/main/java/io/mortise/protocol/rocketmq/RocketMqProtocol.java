@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq;
 
+import io.mortise.protocol.rocketmq.core.RocketMqSettings;
+import io.mortise.spi.plugin.PluginConfig;
+import io.mortise.spi.plugin.SettingsCheck;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
@@ -10,7 +13,7 @@ import io.mortise.spi.protocol.WarmUpClient;
 import java.io.IOException;
 
 /** The entry point of the RocketMQ protocol plugin. */
-public final class RocketMqProtocol implements ProtocolProvider, WarmUpClient {
+public final class RocketMqProtocol implements ProtocolProvider, WarmUpClient, SettingsCheck {
     static final String LISTENER = "rocketmq";
 
     @Override
@@ -21,5 +24,10 @@ public final class RocketMqProtocol implements ProtocolProvider, WarmUpClient {
     @Override
     public int exchangeMessages(Dialer broker, int messages) throws IOException {
         return RocketMqTraffic.exchange(broker, messages);
+    }
+
+    @Override
+    public void check(PluginConfig config) {
+        RocketMqSettings.of(config);
     }
 }

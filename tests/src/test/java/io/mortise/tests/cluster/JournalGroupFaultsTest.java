@@ -180,6 +180,61 @@ class JournalGroupFaultsTest extends JournalFixture {
         assertThat(read(cluster.members.active(), "t")).isEqualTo(written);
     }
 
+    @Test
+    void aConfirmedRemovalWaitsForANodeThatStopsDuringTheDrain() throws Exception {
+        TieredBrokers.sync(cluster.members);
+        write("more", 100);
+        int survivor = first.nodes.passive();
+        Await.until("the survivor's copy", () -> first.holds(survivor, "<more99>"));
+        for (int id : EmbeddedCluster.NODES) {
+            if (id != survivor) {
+                first.nodes.loseDisk(id);
+            }
+        }
+        first.await("unavailable");
+        cluster.run("topic config t --set write.path=members");
+        cluster.stopNodes();
+        // No cycle can begin while the store lacks the broker's claim.
+        Path claims;
+        try (Stream<Path> files = Files.walk(folder)) {
+            claims =
+                    files.filter(it -> it.endsWith("epochs") && Files.isDirectory(it))
+                            .findAny()
+                            .orElseThrow();
+        }
+        Path aside = Files.move(claims, folder.resolve("claims"));
+        assertThat(cluster.run("remote sync")).contains("lacks this broker's claim");
+        String removal = "cluster remove --group 1 --force ";
+        Await.until(
+                "a preview without a loss",
+                () -> cluster.run(removal + "--dry-run").startsWith("0 records would be lost"));
+        var removed =
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            String outcome;
+                            do {
+                                outcome = cluster.run(removal + "--confirm none");
+                            } while (outcome.contains("has a leader"));
+                            return outcome;
+                        },
+                        Thread::startVirtualThread);
+        Await.until(
+                "a failed cycle",
+                () -> removed.isDone() || first.status().path("reason").asText().contains("claim"));
+        assertThat(removed.getNow("draining")).isEqualTo("draining");
+        first.nodes.stop(survivor);
+        Files.move(aside, claims);
+
+        Await.until(
+                "a drain that waits",
+                () -> first.status().path("reason").asText().contains("cannot be read"));
+        first.nodes.start(survivor);
+
+        assertThat(removed.get()).contains("is removed");
+        assertThat(cluster.run("audit")).doesNotContain("SkipLostRecords");
+        assertThat(read(cluster.members.active(), "t")).isEqualTo(written);
+    }
+
     /** Restarts a node of the group, which then has no record in its memory. */
     private void readFromDisk(int id) throws Exception {
         Await.until("the copy of node " + id, () -> first.holds(id, "<payment19>"));

@@ -4,6 +4,9 @@
 package io.mortise.kernel.metadata;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
@@ -24,6 +27,8 @@ import java.util.stream.Stream;
  * @param identity the id of its Raft group, which changes if all its nodes start with empty disks
  * @param lastEpoch unless it is active, the highest epoch of its packs that a stub may name
  * @param maxFeatureLevel the highest level that all its nodes support
+ * @param spared in the stage {@link Stage#ABANDONED}, the ids of the nodes whose copies are not
+ *     given up while they are unreachable. Empty below {@link FeatureLevel#SAFE_DEFAULTS}
  */
 public record JournalGroup(
         int id,
@@ -31,7 +36,9 @@ public record JournalGroup(
         Stage stage,
         long lastEpoch,
         int maxFeatureLevel,
-        List<JournalGroup.Node> nodes) {
+        List<JournalGroup.Node> nodes,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+                List<Integer> spared) {
     /** It is not a valid plugin id, so no plugin sees the definitions. */
     public static final String OWNER = "$journal";
 
@@ -53,6 +60,7 @@ public record JournalGroup(
 
     public JournalGroup {
         nodes = List.copyOf(nodes);
+        spared = List.copyOf(spared);
     }
 
     /** Returns the groups in the order of their numbers. */
@@ -104,6 +112,12 @@ public record JournalGroup(
                 next,
                 isActive() ? epoch : lastEpoch,
                 maxFeatureLevel,
-                next == Stage.REMOVED ? List.of() : nodes);
+                next == Stage.REMOVED ? List.of() : nodes,
+                List.of());
+    }
+
+    /** Returns this group with other {@link #spared} nodes. */
+    public JournalGroup sparing(List<Integer> nodeIds) {
+        return new JournalGroup(id, identity, stage, lastEpoch, maxFeatureLevel, nodes, nodeIds);
     }
 }

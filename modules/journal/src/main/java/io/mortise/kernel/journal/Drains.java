@@ -7,11 +7,13 @@ import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.Guard;
 import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.cluster.JournalGroups;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.JournalGroup;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.node.ActiveNode;
 import io.mortise.kernel.partition.settings.WritePath;
+import io.mortise.kernel.remote.LossPreview;
 import io.mortise.kernel.remote.LostRecords;
 import io.mortise.kernel.remote.PackEpochs;
 import io.mortise.kernel.remote.RemoteAccess;
@@ -93,21 +95,33 @@ final class Drains implements AutoCloseable {
         int id = number(call);
         boolean force = guard.isForced();
         boolean removed = require(metadata.image(), id).stage() == JournalGroup.Stage.REMOVED;
-        Loss loss =
+        // A drain without force loses nothing.
+        LossPreview.Findings found =
                 force && !removed && (guard.isPreview() || guard.isConfirmation())
-                        ? lossOf(id)
-                        : Loss.NONE;
+                        ? requireTiering().previewLoss(id)
+                        : null;
+        Loss loss = found == null ? Loss.NONE : PackLosses.of(found);
         if (guard.isPreview()) {
             return guard.answer(Map.of("id", id, "removed", removed), loss);
         }
         guard.admit(loss);
-        JournalGroup.Stage stage = Stages.join(metadata.change(image -> decide(image, id, force)));
+        JournalGroup.Stage stage =
+                Stages.join(metadata.change(image -> decide(image, id, force, found)));
         return guard.answer(Map.of("id", id, "removed", stage == JournalGroup.Stage.REMOVED), loss);
     }
 
-    /** Returns what a forced removal gives up. A drain without force loses nothing. */
-    private Loss lossOf(int id) {
-        return PackLosses.of(requireTiering().previewLoss(id));
+    /**
+     * Returns the nodes that the drain must wait for, because a confirmed loss counts on their
+     * copies. Force without a confirmation spares none.
+     */
+    private List<Integer> spared(JournalGroup group, LossPreview.@Nullable Findings confirmed) {
+        if (confirmed == null || !metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS)) {
+            return List.of();
+        }
+        return group.nodes().stream()
+                .map(JournalGroup.Node::id)
+                .filter(it -> !confirmed.unreachable().contains(GroupReads.nameOf(it, group.id())))
+                .toList();
     }
 
     private TierService requireTiering() {
@@ -134,10 +148,16 @@ final class Drains implements AutoCloseable {
         return group;
     }
 
-    private Metadata.Change<JournalGroup.Stage> decide(MetadataImage image, int id, boolean force) {
+    private Metadata.Change<JournalGroup.Stage> decide(
+            MetadataImage image, int id, boolean force, LossPreview.@Nullable Findings confirmed) {
         JournalGroup group = require(image, id);
         JournalGroup.Stage next =
                 force ? JournalGroup.Stage.ABANDONED : JournalGroup.Stage.DRAINING;
+        List<Integer> spared = spared(group, confirmed);
+        if (force && group.stage() == next && !spared.containsAll(group.spared())) {
+            List<Integer> fewer = group.spared().stream().filter(spared::contains).toList();
+            return new Metadata.Change<>(List.of(group.sparing(fewer).toRecord(image)), next);
+        }
         if (group.stage().compareTo(next) >= 0) {
             return new Metadata.Change<>(List.of(), group.stage());
         }
@@ -152,7 +172,10 @@ final class Drains implements AutoCloseable {
             requireNoTopic(id);
         }
         return new Metadata.Change<>(
-                List.of(group.advanceTo(next, RemoteAccess.newestEpoch(image)).toRecord(image)),
+                List.of(
+                        group.advanceTo(next, RemoteAccess.newestEpoch(image))
+                                .sparing(spared)
+                                .toRecord(image)),
                 next);
     }
 

@@ -42,7 +42,8 @@ import java.util.function.Predicate;
  *
  * <p>A range is lost only after all nodes have been asked, and then in three cases: the leader
  * lacks the pack; a copy is damaged, and every other node has answered that it has no intact one;
- * or an operator has given up the group, and every reachable node has answered so.
+ * or an operator has given up the group, and every node has answered so that is reachable or
+ * {@linkplain JournalGroup#spared spared}.
  */
 final class GroupReads implements GroupPacks {
     /** After this time, the next node is asked too. */
@@ -106,7 +107,8 @@ final class GroupReads implements GroupPacks {
                         request,
                         known != null
                                 && (unreachable != null
-                                        || known.stage() == JournalGroup.Stage.ABANDONED));
+                                        || known.stage() == JournalGroup.Stage.ABANDONED),
+                        known == null || unreachable != null ? List.of() : known.spared());
         try {
             connections.loop().execute(() -> query.start(inOrder(group), damaged));
             return query.result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).orElse(null);
@@ -118,6 +120,11 @@ final class GroupReads implements GroupPacks {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
         }
+    }
+
+    /** Returns the name by which a preview lists an unreachable node. */
+    static String nameOf(int node, int group) {
+        return "node " + node + " of journal group " + group;
     }
 
     private static IOException unavailable(int group, String why) {
@@ -147,6 +154,7 @@ final class GroupReads implements GroupPacks {
         final CompletableFuture<Optional<Copy>> result = new CompletableFuture<>();
         private final Request request;
         private final boolean abandoned;
+        private final List<Integer> spared;
         private final ArrayDeque<NodeConnection> remaining = new ArrayDeque<>();
         private final StringJoiner failures =
                 new StringJoiner("; ").setEmptyValue("it is unknown here");
@@ -158,9 +166,10 @@ final class GroupReads implements GroupPacks {
 
         private int unanswered;
 
-        Query(Request request, boolean abandoned) {
+        Query(Request request, boolean abandoned, List<Integer> spared) {
             this.request = request;
             this.abandoned = abandoned;
+            this.spared = spared;
         }
 
         void start(List<NodeConnection> nodes, List<NodeConnection.Target> damaged) {
@@ -214,10 +223,12 @@ final class GroupReads implements GroupPacks {
                 leaderLacksPack = true;
             } else if (refusal.reason() == Reason.CORRUPT) {
                 hasDamagedCopy = true;
-            } else if (!abandoned || !refusal.equals(NodeConnection.UNREACHABLE)) {
+            } else if (!abandoned
+                    || spared.contains(node.target.node().id())
+                    || !refusal.equals(NodeConnection.UNREACHABLE)) {
                 inDoubt |= refusal.reason() != Reason.OFFSET_OUT_OF_RANGE;
             } else if (unreachable != null) {
-                unreachable.accept(name + " of journal group " + node.group());
+                unreachable.accept(nameOf(node.target.node().id(), node.group()));
             }
         }
     }

@@ -121,7 +121,8 @@ final class GroupRegistrar {
                         known == null ? JournalGroup.Stage.ACTIVE : known.stage(),
                         known == null ? 0 : known.lastEpoch(),
                         leader.maxFeatureLevel(),
-                        leader.nodes());
+                        leader.nodes(),
+                        known == null ? List.of() : known.spared());
         return wanted.equals(known) ? List.of() : List.of(wanted.toRecord(image));
     }
 

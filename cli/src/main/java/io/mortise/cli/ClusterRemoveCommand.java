@@ -66,7 +66,7 @@ final class ClusterRemoveCommand extends BrokerCommand {
                     "--dry-run needs --group N and --force, and so does --confirm");
         } else if (group != null && !hasNode) {
             if (force) {
-                LossPreview.print(this, broker, group, guard);
+                LossPreview.print(this, broker, group, guard, MissingNode.getInstance());
             }
             if (!guard.isDryRun()) {
                 removeGroup(broker, group);

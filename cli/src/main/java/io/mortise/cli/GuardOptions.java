@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -168,11 +169,14 @@ final class GuardOptions {
     }
 
     /** Tells how to confirm a dry run. Scripts that read the standard output do not see that. */
-    void printBounds(BrokerCommand command, JsonNode answer) {
-        JsonNode shown = answer.path("loss").path("bounds");
-        if (dryRun && shown.isArray()) {
+    void printBounds(BrokerCommand command, JsonNode... answers) {
+        List<JsonNode> shown = Stream.of(answers).map(it -> it.at("/loss/bounds")).toList();
+        if (dryRun && shown.stream().anyMatch(JsonNode::isArray)) {
             String text =
-                    shown.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
+                    shown.stream()
+                            .flatMap(JsonNode::valueStream)
+                            .map(JsonNode::asText)
+                            .collect(Collectors.joining(","));
             note(
                     command,
                     "To do just this, replace --dry-run with --confirm "

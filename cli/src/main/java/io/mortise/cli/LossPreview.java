@@ -17,12 +17,14 @@ final class LossPreview {
      * a broker of an earlier release.
      *
      * @param group the journal group that is removed by force, or null
+     * @param other the preview of what else the command does, which its bounds must cover
      */
     static void print(
             BrokerCommand command,
             ControlClient broker,
             @Nullable Integer group,
-            GuardOptions guard) {
+            GuardOptions guard,
+            JsonNode other) {
         PrintWriter out = command.out();
         boolean dryRun = guard.isDryRun();
         try {
@@ -32,7 +34,7 @@ final class LossPreview {
                             "/remote/preview-loss" + (group == null ? "" : "?group=" + group),
                             null);
             print(preview, out);
-            guard.printBounds(command, preview);
+            guard.printBounds(command, preview, other);
         } catch (CommandFailure failed) {
             if (dryRun) {
                 throw failed;

@@ -4,6 +4,7 @@
 package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -98,14 +99,33 @@ final class RemoteCommands {
 
         @Override
         void run(ControlClient broker) {
-            if (guard.isUsed() && !skipLost) {
-                throw CommandFailure.misused("--dry-run needs --skip-lost, and so does --confirm");
-            } else if (skipLost) {
-                LossPreview.print(this, broker, null, guard);
+            if (guard.isUsed() && !skipLost && !takeOver) {
+                throw CommandFailure.misused(
+                        "--dry-run needs --skip-lost or --take-over, and so does --confirm");
+            }
+            JsonNode fencing =
+                    takeOver && guard.isDryRun()
+                            ? previewTakeOver(broker)
+                            : MissingNode.getInstance();
+            if (skipLost) {
+                LossPreview.print(this, broker, null, guard, fencing);
+            } else if (guard.isDryRun()) {
+                out().println("Nothing was changed. To proceed, omit --dry-run");
+                guard.printBounds(this, fencing);
             }
             if (!guard.isDryRun()) {
                 sync(broker);
             }
+        }
+
+        private JsonNode previewTakeOver(ControlClient broker) {
+            JsonNode preview =
+                    broker.send(
+                            "POST",
+                            "/remote/sync?takeOver=true",
+                            guard.addTo(ControlClient.MAPPER.createObjectNode()));
+            preview.at("/loss/findings").forEach(it -> out().println(it.asText()));
+            return preview;
         }
 
         private void sync(ControlClient broker) {
@@ -194,6 +214,9 @@ final class RemoteCommands {
                 body.put("topic", topic);
             }
             JsonNode report = broker.send("POST", "/remote/rebuild", guard.addTo(body));
+            if (takeOver && !apply) {
+                report.at("/loss/findings").forEach(it -> out().println(it.asText()));
+            }
             guard.printBounds(this, report);
             JsonNode partitions = report.path("partitions");
             boolean fenced = report.path("fenced").asBoolean();

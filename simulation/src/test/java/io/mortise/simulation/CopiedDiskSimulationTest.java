@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 final class CopiedDiskSimulationTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 500 : 20;
     private static final Rebuild.Request REBUILD =
-            new Rebuild.Request(null, true, true, _ -> false);
+            new Rebuild.Request(null, true, true, _ -> false, _ -> {});
 
     @Test
     void theOriginalLosesNoRecordWithinADay() {

@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 @Tag("no-rerun")
 class RemoteRestoreTest {
@@ -104,9 +105,20 @@ class RemoteRestoreTest {
             assertThat(old.partition("t").localStartOffset()).isEqualTo(2);
             assertThat(restored.read("t")).containsExactly("0=saved", "1=of the restored broker");
 
-            assertThat(run(old, "remote sync --take-over")).contains("is up to date");
+            String takeOver = "remote sync --take-over ";
+            UnaryOperator<String> confirmation =
+                    preview -> takeOver + preview.replaceAll("(?s).*(--confirm \\S+).*", "$1");
+            assertThat(run(old, takeOver + "--dry-run")).contains("is fenced, and its records");
+            assertThat(run(old, takeOver + "--confirm none")).contains("Nothing was changed");
+            Await.until(
+                    "a take-over between two cycles",
+                    () ->
+                            run(old, confirmation.apply(run(old, takeOver + "--dry-run")))
+                                    .contains("is up to date"));
             assertThat(run(restored, "remote sync")).contains("has claimed the store");
+            String late = confirmation.apply(run(restored, takeOver + "--dry-run"));
             sync(old);
+            assertThat(run(restored, late)).contains("preview again");
             assertThat(old.read("t"))
                     .containsExactly("0=saved", "1=after the backup", "2=while fenced");
             assertThat(run(old, "remote check")).endsWith(" 0 orphans\n");

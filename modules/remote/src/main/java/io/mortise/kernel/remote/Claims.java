@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -246,8 +247,25 @@ public final class Claims {
         return claim();
     }
 
-    /** Claims the store from another broker, if it has every object that this one needs. */
-    CompletionStage<?> takeOver(boolean skipsLostPacks) throws IOException {
+    /** Returns the store's newest claims, unless they are this broker's. */
+    List<String> foreign() throws IOException {
+        List<String> before = RemoteClaims.of(access.metadata().image()).keys();
+        return foreign(newest(access.store())).stream().filter(it -> !before.contains(it)).toList();
+    }
+
+    private List<String> foreign(List<String> listed) {
+        List<String> own = RemoteClaims.of(access.metadata().image()).keys();
+        return listed.stream().filter(it -> !own.contains(it)).toList();
+    }
+
+    /**
+     * Claims the store from another broker, if it has every object that this one needs.
+     *
+     * @param consent gets the {@linkplain #foreign() claims} that are superseded, and may throw a
+     *     refusal
+     */
+    CompletionStage<?> takeOver(boolean skipsLostPacks, Consumer<List<String>> consent)
+            throws IOException {
         MonitoredStore.Attachment attachment = access.store().attachment();
         List<String> own = RemoteClaims.of(access.metadata().image()).keys();
         boolean neverClaimed = own.isEmpty();
@@ -283,17 +301,19 @@ public final class Claims {
                             + " --remote', or see what would be lost with 'mortise remote sync"
                             + " --take-over --skip-lost --dry-run'");
         }
-        return takeOverUnchecked(attachment);
+        return takeOverUnchecked(attachment, consent);
     }
 
     /** Claims a store that the caller has examined through an attachment. */
-    CompletionStage<?> takeOverUnchecked(MonitoredStore.@Nullable Attachment examined)
+    CompletionStage<?> takeOverUnchecked(
+            MonitoredStore.@Nullable Attachment examined, Consumer<List<String>> consent)
             throws IOException {
         List<String> listed = newest(access.store());
         if (!Objects.equals(examined, access.store().attachment())) {
             throw new RefusedException(
                     Reason.BUSY, "the store's plugin has been restarted. Try again");
         }
+        consent.accept(foreign(listed));
         setWritable(examined, true);
         graceDue = true;
         return commit(

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -47,9 +48,14 @@ public final class Rebuild {
      * @param takeOver whether to claim the store from another broker
      * @param accepted tests an index that may differ from the lost one, last just before its
      *     commit. It may throw a refusal
+     * @param consent gets the claims that a take-over supersedes, and may throw a refusal
      */
     public record Request(
-            @Nullable TopicId topic, boolean apply, boolean takeOver, Predicate<Row> accepted) {}
+            @Nullable TopicId topic,
+            boolean apply,
+            boolean takeOver,
+            Predicate<Row> accepted,
+            Consumer<List<String>> consent) {}
 
     /**
      * The plan for one partition, as the API shows it.
@@ -179,8 +185,8 @@ public final class Rebuild {
                 !request.takeOver
                         ? claims.claimWithGrace()
                         : broken.isEmpty()
-                                ? claims.takeOver(false)
-                                : claims.takeOverUnchecked(examined);
+                                ? claims.takeOver(false, request.consent)
+                                : claims.takeOverUnchecked(examined, request.consent);
         for (var entry : broken.entrySet()) {
             last =
                     last.thenCompose(

@@ -138,9 +138,29 @@ public final class TierService implements AutoCloseable {
      */
     public CompletionStage<Long> sync(boolean takeOver, @Nullable LostRecords lost) {
         requireReady();
-        return takeOver
-                ? cycles.repair(() -> claims.takeOver(lost != null), lost)
-                : cycles.sync(lost);
+        return takeOver ? takeOver(lost, _ -> {}) : cycles.sync(lost);
+    }
+
+    /**
+     * Claims the store, and then continues like {@link #sync(boolean, LostRecords)}.
+     *
+     * @param consent gets the {@linkplain #foreignClaims claims} that are superseded, and may throw
+     *     a refusal
+     */
+    public CompletionStage<Long> takeOver(
+            @Nullable LostRecords lost, Consumer<List<String>> consent) {
+        requireReady();
+        return cycles.repair(() -> claims.takeOver(lost != null, consent), lost);
+    }
+
+    /** Returns the store's newest claims, unless they are this broker's. Blocks. */
+    public List<String> foreignClaims() {
+        requireReady();
+        try {
+            return claims.foreign();
+        } catch (IOException e) {
+            throw new RefusedException(Reason.REMOTE_UNAVAILABLE, Tasks.describe(e));
+        }
     }
 
     /** Runs a cycle as the timer would, after any that is in progress. It ends no grace period. */

@@ -117,7 +117,9 @@ final class RemoteRoutes {
                 Loss.sum(
                         List.of(
                                 found == null ? Loss.NONE : PackLosses.of(found),
-                                ofTakeOver(query.flag("takeOver"))));
+                                guarded && query.flag("takeOver")
+                                        ? ofTakeOver(service.foreignClaims())
+                                        : Loss.NONE));
         if (guard.isPreview()) {
             return guard.answer(Map.of("deletedObjects", 0), expected);
         }
@@ -125,13 +127,13 @@ final class RemoteRoutes {
         LostRecords lost = found == null ? new LostRecords() : LostRecords.shownBy(found);
         Map<String, Object> answer = new LinkedHashMap<>();
         try {
+            LostRecords skipped = query.flag("skipLost") ? lost : null;
             answer.put(
                     "deletedObjects",
                     Stages.join(
-                            service.sync(
-                                            query.flag("takeOver"),
-                                            query.flag("skipLost") ? lost : null)
-                                    .toCompletableFuture()));
+                            query.flag("takeOver")
+                                    ? service.takeOver(skipped, it -> guard.admit(ofTakeOver(it)))
+                                    : service.sync(false, skipped)));
         } catch (RefusedException failed) {
             String gaps = backupGaps.get();
             throw new RefusedException(
@@ -165,17 +167,30 @@ final class RemoteRoutes {
         return guard.answer(answer, new Loss(lost.count(), 0, lost.ranges(), List.of()));
     }
 
-    /** The records of another broker have no bounds, because this one cannot count them. */
-    private static Loss ofTakeOver(boolean takeOver) {
-        return takeOver
+    /**
+     * This broker cannot count the records of another one, so the bound is that broker's claim,
+     * which each of its cycles renews.
+     */
+    private static Loss ofTakeOver(List<String> foreignClaims) {
+        return foreignClaims.isEmpty()
                 ? new Loss(
                         0,
                         0,
                         List.of(
-                                "any other broker that uses the store is fenced, and its records"
-                                        + " are deleted after a day"),
+                                "no other broker has claimed the store. Objects that this broker"
+                                        + " does not know are deleted after a day"),
                         List.of())
-                : Loss.NONE;
+                : Loss.sum(
+                        foreignClaims.stream()
+                                .map(
+                                        it ->
+                                                Loss.finding(
+                                                        "the broker that has claimed the store with"
+                                                                + " "
+                                                                + it
+                                                                + " is fenced, and its records are"
+                                                                + " deleted after a day"))
+                                .toList());
     }
 
     private static @Nullable Integer abandonedGroup(AdminCall.Query query) {
@@ -191,7 +206,7 @@ final class RemoteRoutes {
             throw new RefusedException(Reason.UNKNOWN_TOPIC, "there is no topic '" + name + "'");
         }
         Guard guard = Guard.of(body, body.flag("preview") || !body.flag("apply"));
-        Loss takeOver = ofTakeOver(body.flag("takeOver"));
+        Loss takeOver = body.flag("takeOver") ? ofTakeOver(service.foreignClaims()) : Loss.NONE;
         Predicate<Rebuild.Row> accepted =
                 row -> {
                     guard.admit(lossOf(row));
@@ -202,7 +217,8 @@ final class RemoteRoutes {
                         topic == null ? null : topic.id(),
                         !guard.isPreview(),
                         body.flag("takeOver"),
-                        accepted);
+                        accepted,
+                        claims -> guard.admit(ofTakeOver(claims)));
         Rebuild.Report report = service.rebuild(request).toCompletableFuture().join();
         Stream<Loss> losses =
                 report.partitions().stream().filter(it -> !it.complete()).map(RemoteRoutes::lossOf);

@@ -335,7 +335,10 @@ class PrometheusTest {
         String rules = Files.readString(SHIPPED.resolve("alerts.yml"));
         assertThat(Files.readString(RULE_TESTS)).contains(matches("(?<=alert: )\\w+", rules));
         assertThat(matches("(?m)^mortise_\\w+", scrape()))
-                .containsAll(matches("mortise_\\w+", rules));
+                .containsAll(matches("mortise_(?!cluster_)\\w+", rules));
+        for (String metric : matches("mortise_cluster_\\w+", rules)) {
+            Await.until(metric, () -> givesData(metric));
+        }
     }
 
     @Test

@@ -71,7 +71,7 @@ class JournalConfigTest {
                     journal               | group: 1, PEERS, meta: [0@10.0.0.1:9100]     |                                   | cluster.key
                     journal               | group: 1, PEERS, META                        | remoteStorage: {store: directory} | no effect on a journal node
                     journal               | group: 1, PEERS, META                        | topics: {defaults: {partitions: 1}} | no effect on a journal node
-                    journal, broker       | group: 1, PEERS, META                        |                                   | [broker] or [journal]
+                    journal, broker       | group: 1, PEERS, META                        |                                   | [journal] or [standby]
                     meta, journal, broker | group: 1, PEERS                              |                                   | roles: [journal]
                     """)
     void aMistakeIsNamed(String roles, String cluster, @Nullable String more, String message) {

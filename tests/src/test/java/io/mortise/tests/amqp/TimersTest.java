@@ -124,6 +124,23 @@ class TimersTest {
         assertThat(late.getProperties().getHeaders()).containsEntry("x-delay", -700L);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aQueueThatIsBoundDuringTheDelayGetsTheMessage(boolean durable) throws Exception {
+        channel.exchangeDeclare(
+                "later", "x-delayed-message", durable, false, Map.of("x-delayed-type", "direct"));
+        publish("later", "k", "early", Map.of());
+        publish("later", "k", "late", Map.of("x-delay", 700));
+        String queue = channel.queueDeclare().getQueue();
+        channel.queueBind(queue, "later", "k");
+        consume(queue);
+
+        passWithoutDelivery(699);
+        advance(50);
+
+        assertThat(deliveries.take().getBody()).asString(UTF_8).isEqualTo("late");
+    }
+
     private void advance(long millis) {
         clock.advanceNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     }

@@ -86,7 +86,13 @@ public record Targets(
         List<DeclaredQueue> bounded = new ArrayList<>(0);
         List<String> mortal = new ArrayList<>(0);
         boolean toOlderQuorum = false;
-        boolean isRead = exchange.name().equals(Exchange.AMQ_TOPIC);
+        boolean delays = exchange.type() == ExchangeType.DELAYED_MESSAGE;
+        // A queue may be bound before a delayed message is due.
+        boolean isRead =
+                exchange.name().equals(Exchange.AMQ_TOPIC)
+                        || (delays
+                                && route.queues().isEmpty()
+                                && exchange.matching() != ExchangeType.HEADERS);
         for (String name : route.queues()) {
             if (shared != null && host.reads(name, route)) {
                 isRead = true;
@@ -109,7 +115,6 @@ public record Targets(
                                 && bounded.isEmpty()
                                 && route.remembering().isEmpty());
         if (shared != null && isRead) {
-            boolean delays = exchange.type() == ExchangeType.DELAYED_MESSAGE;
             (delays ? delayed : addresses).add(0, shared);
         }
         return new Targets(

@@ -97,6 +97,11 @@ export function Groups() {
         name="groups"
         label="Groups"
         rowKey={(it) => `${it.protocol} ${it.name}`}
+        notes={(page) =>
+          (page.stoppedPlugins as string[] | undefined)?.map((id) => (
+            <Note tone="bad">The groups of {id} are unknown while it does not run.</Note>
+          ))
+        }
         empty={
           <Empty title="No consumer groups">
             <p>A group appears when a Kafka consumer with a group.id, or a RocketMQ consumer, subscribes to a topic.</p>

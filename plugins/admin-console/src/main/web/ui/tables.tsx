@@ -149,11 +149,13 @@ interface RemoteProps<T> extends Omit<TableProps<T>, "rows"> {
   search?: [parameter: string, label: string] | false;
   filters?: ComponentChildren;
   shows?: (row: T) => boolean;
+  /** Shown above the rows, from the other members of the answer. */
+  notes?: (page: Record<string, unknown>) => ComponentChildren;
 }
 
 /** A list that the broker searches, sorts and cuts into pages. The search and the order are part of the address. */
 export function RemoteList<T>(props: RemoteProps<T>) {
-  const { name, resource = `/${name}`, query, filters, shows = () => true, ...table } = props;
+  const { name, resource = `/${name}`, query, filters, notes, shows = () => true, ...table } = props;
   const { search = ["search", `Search ${table.label.toLowerCase()}`] } = props;
   const typed = useStore(route).query.get("search") ?? "";
   const settled = useSettled(typed);
@@ -172,6 +174,7 @@ export function RemoteList<T>(props: RemoteProps<T>) {
       <Await loaded={loaded}>
         {(page) => (
           <>
+            {notes?.(page)}
             <Table
               {...table}
               sorted={sort}

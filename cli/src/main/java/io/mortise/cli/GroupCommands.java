@@ -56,6 +56,16 @@ final class GroupCommands {
                 orDash(group, "protocol")
             };
         }
+
+        @Override
+        void printFooter(JsonNode firstPage) {
+            for (JsonNode plugin : firstPage.path("stoppedPlugins")) {
+                out().println(
+                                "the groups of "
+                                        + plugin.asText()
+                                        + " are unknown while it does not run");
+            }
+        }
     }
 
     /** The base class of commands that act on one group. */

@@ -418,6 +418,8 @@ class GroupsTest {
 
             assertThat(own.refused(409, "DELETE", "/topics/read", ""))
                     .contains("unknown while protocol-kafka does not run");
+            assertThat(own.command(0, "group", "list")).contains("protocol-kafka are unknown");
+            assertThat(own.refused(404, "GET", "/groups/away", "")).contains("protocol-kafka");
 
             own.command(0, "topic", "delete", "empty");
             JsonNode preview = own.post("/topics/read/delete", "{'preview': true}");

@@ -154,7 +154,7 @@ class StartAndStopTest {
             textBlock =
                     """
                     protocol-mqtt     | topicRewrite   | all old/# ^old/(.+ new/$1 | all old/# ^old/(.+)$ new/$1
-                    protocol-rocketmq | maxMessageSize | 0                         | 1MB
+                    protocol-rocketmq | maxMessageSize | 0                         | 1048576
                     protocol-amqp     | maxChannels    | 70000                     | 100
                     """)
     void configCheckNamesASettingThatThePluginRefuses(

@@ -10,7 +10,6 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
 import io.mortise.spi.protocol.ConsumerGroups.Position;
 import io.mortise.spi.security.Operation;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -35,18 +33,10 @@ import java.util.stream.Stream;
  * or RocketMQ's tools, as on those brokers.
  */
 public final class GroupReaders implements TopicReaders {
-    /**
-     * The topics in which plugins store offsets, by which a plugin that does not run has groups.
-     */
-    private static final Map<String, String> OFFSET_TOPICS =
-            Map.of(
-                    "protocol-kafka", "__consumer_offsets",
-                    "protocol-rocketmq", "__mortise_rocketmq_offsets");
-
     private final BrokerTopics topics;
     private final RunningProtocols protocols;
     private final BooleanSupplier protocolsStarted;
-    private final Predicate<String> isInstalled;
+    private final StoppedGroupOwners stopped;
 
     /**
      * The topics for which no consumer group had a position. One search after each start or change
@@ -54,15 +44,12 @@ public final class GroupReaders implements TopicReaders {
      */
     private final Set<TopicId> groupsSearched = ConcurrentHashMap.newKeySet();
 
-    /**
-     * @param isInstalled tests a plugin's id
-     */
     public GroupReaders(
             BrokerTopics topics,
             RunningProtocols protocols,
             BooleanSupplier protocolsStarted,
-            Predicate<String> isInstalled) {
-        this.isInstalled = isInstalled;
+            StoppedGroupOwners stopped) {
+        this.stopped = stopped;
         this.protocolsStarted = protocolsStarted;
         this.topics = topics;
         this.protocols = protocols;
@@ -142,26 +129,13 @@ public final class GroupReaders implements TopicReaders {
                 });
         return Stream.concat(
                         found.stream(),
-                        stoppedOwners(topic.tenant())
+                        stopped.in(topic.tenant()).stream()
                                 .map(
                                         it ->
                                                 new Dependent(
                                                         "*",
                                                         "unknown while " + it + " does not run")))
                 .limit(limit);
-    }
-
-    /** Returns the installed plugins that may have groups in a tenant, but cannot be asked. */
-    private Stream<String> stoppedOwners(TenantId tenant) {
-        Set<String> running = protocols.with(ConsumerGroups.class).keySet();
-        return OFFSET_TOPICS.entrySet().stream()
-                .filter(it -> !running.contains(RunningProtocols.name(it.getKey())))
-                .filter(
-                        it ->
-                                topics.find(tenant, it.getValue()) != null
-                                        || topics.find(TenantId.DEFAULT, it.getValue()) != null)
-                .map(Map.Entry::getKey)
-                .filter(isInstalled);
     }
 
     /** Counts all records of a partition in which the group has no position. */

@@ -12,6 +12,7 @@ import io.mortise.kernel.admin.QueueReaders;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.SecurityRoutes;
 import io.mortise.kernel.admin.SessionReaders;
+import io.mortise.kernel.admin.StoppedGroupOwners;
 import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.admin.TenantContents;
 import io.mortise.kernel.admin.TenantRoutes;
@@ -252,9 +253,8 @@ final class ActiveServices {
                                         topics,
                                         protocols,
                                         readiness::hasStarted,
-                                        id ->
-                                                plugins.list().stream()
-                                                        .anyMatch(it -> it.id().equals(id))),
+                                        new StoppedGroupOwners(
+                                                topics, protocols, plugins::isInstalled)),
                                 new HeldMessageReaders(held.directory())));
         long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
         closings.add(

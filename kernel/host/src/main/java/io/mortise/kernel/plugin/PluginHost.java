@@ -210,6 +210,10 @@ public final class PluginHost implements AutoCloseable {
         return slots.all().map(PluginSlot::status).toList();
     }
 
+    public boolean isInstalled(String id) {
+        return list().stream().anyMatch(it -> it.id().equals(id));
+    }
+
     /** Returns the status of one plugin. */
     public PluginStatus status(String id) {
         return slot(id).status();

@@ -11,6 +11,7 @@ import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.admin.StoppedGroupOwners;
 import io.mortise.kernel.attention.StuckGroups;
 import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.load.Load;
@@ -59,6 +60,7 @@ final class GroupRoutes {
     private final MessageBrowser browser;
     private final Load load;
     private final StuckGroups stuck;
+    private final StoppedGroupOwners stopped;
 
     /** Held from the check of a change's bounds to its commit, so that no other one intervenes. */
     private final Lock changeLock = new ReentrantLock();
@@ -68,10 +70,12 @@ final class GroupRoutes {
             Topics topics,
             MessageBrowser browser,
             Load load,
-            StuckGroups stuck) {
+            StuckGroups stuck,
+            StoppedGroupOwners stopped) {
         this.browser = browser;
         this.load = load;
         this.stuck = stuck;
+        this.stopped = stopped;
         this.protocols = protocols;
         this.topics = topics;
     }
@@ -83,8 +87,9 @@ final class GroupRoutes {
             Topics topics,
             MessageBrowser browser,
             Load load,
-            StuckGroups stuck) {
-        var routes = new GroupRoutes(protocols, topics, browser, load, stuck);
+            StuckGroups stuck,
+            StoppedGroupOwners stopped) {
+        var routes = new GroupRoutes(protocols, topics, browser, load, stuck, stopped);
         router.route("GET", "/groups", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
                 "GET",
@@ -165,12 +170,15 @@ final class GroupRoutes {
                 }
             }
         }
-        return page.answer(
-                "groups",
-                named -> {
-                    Group group = named.read(call.tenant());
-                    return group == null ? null : row(call, named.protocol(), group, false);
-                });
+        Map<String, Object> answer =
+                page.answer(
+                        "groups",
+                        named -> {
+                            Group group = named.read(call.tenant());
+                            return group == null ? null : row(call, named.protocol(), group, false);
+                        });
+        answer.put("stoppedPlugins", stopped.in(tenant));
+        return answer;
     }
 
     /** Returns the groups of all protocols, or of the one in the query, by protocol name. */
@@ -189,12 +197,17 @@ final class GroupRoutes {
                 return new Found(each.getKey(), each.getValue(), group);
             }
         }
+        List<String> unasked = stopped.in(call.tenant());
         String protocol = call.anyQuery().text("protocol");
         throw new RefusedException(
                 Reason.UNKNOWN_RESOURCE,
                 "there is no group '"
                         + name
-                        + (protocol.isEmpty() ? "'" : "' of the protocol '" + protocol + "'"));
+                        + (protocol.isEmpty() ? "'" : "' of the protocol '" + protocol + "'")
+                        + (unasked.isEmpty()
+                                ? ""
+                                : ", unless it belongs to a plugin that does not run: "
+                                        + String.join(", ", unasked)));
     }
 
     private Object details(AdminCall call) {

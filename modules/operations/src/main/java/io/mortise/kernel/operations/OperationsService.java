@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.admin.StoppedGroupOwners;
 import io.mortise.kernel.admin.TopicReaders;
 import io.mortise.kernel.attention.AlarmFindings;
 import io.mortise.kernel.attention.AttentionList;
@@ -110,7 +111,14 @@ public final class OperationsService implements LoadService {
                 new QueueLosses(topics, node.queues(), node.held().directory(), protocols, clock));
         ClientRoutes.add(admin, core.listeners(), sessions.directory(), measured.clients());
         SessionRoutes.add(admin, sessions.directory(), node.queues());
-        GroupRoutes.add(admin, protocols, topics, browser, measured, watching.groups());
+        GroupRoutes.add(
+                admin,
+                protocols,
+                topics,
+                browser,
+                measured,
+                watching.groups(),
+                new StoppedGroupOwners(topics, protocols, core.plugins()::isInstalled));
         QueueRemovalRoutes.add(admin, topics, node.queues(), browser, protocols);
         QueueRoutes.add(
                 admin, node.queues(), topics, browser, protocols, measured, watching.queues());

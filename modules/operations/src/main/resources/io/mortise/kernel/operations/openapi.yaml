@@ -620,6 +620,7 @@ paths:
                         - {$ref: '#/components/schemas/Group'}
                         - {type: object, required: [members], properties: {members: {type: integer}}}
                   next: {$ref: '#/components/schemas/Next'}
+                  stoppedPlugins: {type: array, items: {type: string}, description: The plugins whose groups are missing because they do not run}
         default: {$ref: '#/components/responses/Refused'}
 
   /groups/{name}:

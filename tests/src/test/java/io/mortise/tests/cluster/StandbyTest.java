@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** A standby joins a cluster, follows it, and takes over from it. */
@@ -199,6 +200,40 @@ class StandbyTest {
         cluster.stop(STANDBY);
         cluster.startAlone(0);
         assertThat(cluster.read("orders")).containsExactly("0=first", "1=only at the first site");
+    }
+
+    @Test
+    void onlyOneOfTwoStandbysIsPromoted() throws Exception {
+        int ahead = STANDBY + 1;
+        cluster.startStandby(ahead);
+        Await.until("two standbys", () -> cluster.status(STANDBY).path("standbys").size() == 2);
+        cluster.stop(STANDBY);
+        cluster.produce("orders", List.of("second"));
+        long now = System.currentTimeMillis();
+        Await.until(
+                "the last record",
+                () -> cluster.status(ahead).at("/standbys/1/completeMillis").asLong() > now);
+        loseSite();
+        assertThat(cluster.command(ahead, "cluster promote --dry-run"))
+                .contains("standby node 3 does not answer");
+        cluster.start(STANDBY);
+        Await.until("the open standby", () -> standby(ahead).path("promotable").asBoolean());
+        assertThat(cluster.command(STANDBY, "cluster promote --dry-run"))
+                .contains("standby node 4 has applied more");
+
+        List<String> outputs =
+                Stream.of(STANDBY, ahead)
+                        .gather(
+                                Gatherers.mapConcurrent(
+                                        2, id -> cluster.command(id, "cluster promote --force")))
+                        .toList();
+
+        if (outputs.stream().noneMatch(it -> it.contains("is active"))) {
+            assertThat(outputs).allMatch(it -> it.contains("is being promoted"));
+            assertThat(cluster.command(ahead, "cluster promote --force")).contains("is active");
+        }
+        int other = STANDBY + ahead - cluster.awaitActive();
+        assertThat(cluster.awaitRefusal(other)).contains("was promoted");
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -35,6 +36,9 @@ import java.util.function.BooleanSupplier;
  * <p>In a planned switch, the active node stores the request and stops as for a restart. The next
  * leader serves no client, so its log has everything that will ever be acknowledged. It seals the
  * switch with its commit index, and the standby takes over when it has reached that entry.
+ *
+ * <p>After a disaster, each standby agrees to only one promotion: its own, or that of the other
+ * standby. So of two that reach each other, at most one takes over.
  */
 public final class SiteSwitches {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -47,9 +51,12 @@ public final class SiteSwitches {
 
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    record Request(int standby) {}
+    private static final int NOBODY = -1;
 
-    /** Has either the roster with the switch, or the reason for its refusal. */
+    /** Goes to the active node if it is planned, and otherwise to the other standby. */
+    record Request(int standby, boolean planned) {}
+
+    /** Has either the node's roster, with the switch if that is planned, or a refusal. */
     record Response(@Nullable Roster roster, @Nullable String refusal) {}
 
     private static final PeerCall<Request, Response> CALL =
@@ -61,6 +68,9 @@ public final class SiteSwitches {
     private final Clock clock;
     private final CompletableFuture<Void> yielding = new CompletableFuture<>();
     private final CompletableFuture<Predecessor> promotion = new CompletableFuture<>();
+
+    /** The standby to whose promotion this one has agreed. */
+    private final AtomicInteger chosen = new AtomicInteger(NOBODY);
 
     SiteSwitches(ClusterNode node, Members members, Clock clock) {
         this.node = node;
@@ -87,7 +97,7 @@ public final class SiteSwitches {
      * @throws RefusedException if one answers
      */
     public void requireSilentMembers() {
-        if (!await(() -> members.hasPolled(roster().members()), TIMEOUT.toNanos())) {
+        if (!await(() -> members.hasPolled(roster().nodes()), TIMEOUT.toNanos())) {
             throw new RefusedException(Reason.NOT_READY, "this node is still asking the members");
         }
         // A member that has just died counts as reachable until its last answer has expired.
@@ -103,6 +113,64 @@ public final class SiteSwitches {
                                 .formatted(member.nodeId()));
             }
         }
+    }
+
+    /**
+     * Makes sure that no other standby that answers is promoted too. Blocks.
+     *
+     * @throws RefusedException if one is
+     */
+    public void excludeOtherStandbys() {
+        requireAgreement(agree(node.nodeId()));
+        try {
+            for (Member other : roster().standbys()) {
+                if (other.nodeId() != node.nodeId()) {
+                    askToAgree(other);
+                }
+            }
+        } catch (RefusedException refused) {
+            chosen.set(NOBODY);
+            throw refused;
+        }
+    }
+
+    private void askToAgree(Member other) {
+        PeerClient client =
+                members.link()
+                        .client(other.host(), other.port() + 1, Duration.ofNanos(SILENCE_NANOS));
+        try {
+            requireAgreement(client.await(CALL, new Request(node.nodeId(), /* planned= */ false)));
+        } catch (IOException failed) {
+            // The operator has accepted only the silence of a node that the preview names.
+            if (members.standbys().stream()
+                    .anyMatch(it -> it.nodeId() == other.nodeId() && it.reachable())) {
+                throw new RefusedException(
+                        Reason.BUSY,
+                        "the standby node %d has just stopped answering, perhaps for its own promotion. Look at that node, and try again"
+                                .formatted(other.nodeId()));
+            }
+        } finally {
+            client.disconnect();
+        }
+    }
+
+    private static void requireAgreement(Response response) {
+        if (response.refusal() != null) {
+            throw new RefusedException(Reason.IN_USE, response.refusal());
+        }
+    }
+
+    private Response agree(int standbyId) {
+        if (!members.known().isStandby()) {
+            return new Response(null, "node " + node.nodeId() + " has been promoted");
+        }
+        int earlier = chosen.compareAndExchange(NOBODY, standbyId);
+        return earlier == NOBODY || earlier == standbyId
+                ? new Response(roster(), null)
+                : new Response(
+                        null,
+                        "the standby node %d is being promoted. If it has failed for good, restart node %d and try again"
+                                .formatted(earlier, node.nodeId()));
     }
 
     /** Takes over without the members. */
@@ -122,7 +190,7 @@ public final class SiteSwitches {
         }
         PeerClient client = members.link().client(active.host(), active.port() + 1, TIMEOUT);
         try {
-            Response response = client.await(CALL, new Request(node.nodeId()));
+            Response response = client.await(CALL, new Request(node.nodeId(), /* planned= */ true));
             if (response.roster() == null) {
                 throw new RefusedException(Reason.BUSY, String.valueOf(response.refusal()));
             }
@@ -172,7 +240,11 @@ public final class SiteSwitches {
      * @param serving returns true while this node is active and ready
      */
     void serve(Executor executor, BooleanSupplier serving) {
-        members.link().serve(CALL, executor, request -> begin(request.standby(), serving));
+        members.link()
+                .serve(
+                        CALL,
+                        executor,
+                        it -> it.planned() ? begin(it.standby(), serving) : agree(it.standby()));
     }
 
     private Response begin(int standbyId, BooleanSupplier serving) {

@@ -10,6 +10,8 @@ import io.mortise.kernel.admin.Loss;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.StandbyStatus;
+import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.member.StandbyReport;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.JournalGroup;
@@ -86,6 +88,7 @@ final class PromotionRoute {
         } else {
             cluster.switches().requireSilentMembers();
             findings.add(lostTail(report));
+            findings.addAll(otherStandbys());
         }
         report.gaps().forEach(it -> findings.add("this node lacks " + it));
         List<String> running =
@@ -132,6 +135,26 @@ final class PromotionRoute {
                         .formatted(Instant.ofEpochMilli(report.completeMillis()));
     }
 
+    private List<String> otherStandbys() {
+        List<String> findings = new ArrayList<>();
+        for (PeerStatus other : cluster.peersAndStandbys()) {
+            StandbyStatus status = cluster.status().standby(other.nodeId());
+            if (status == null) {
+                continue;
+            }
+            NodeReport report = other.currentReport();
+            String name = "the standby node " + other.nodeId();
+            if (report == null) {
+                findings.add(name + " does not answer, and may have more or be promoted already");
+            } else if (status.obstacle() == null
+                    && report.appliedIndex() > cluster.replicator().appliedIndex()) {
+                findings.add(
+                        name + " has applied more than this node, so promoting it may lose less");
+            }
+        }
+        return findings;
+    }
+
     private void begin(boolean planned) {
         LOG.warn(
                 "The promotion of this standby is requested{}",
@@ -139,6 +162,7 @@ final class PromotionRoute {
         if (planned) {
             cluster.switches().requestSwitch();
         } else {
+            cluster.switches().excludeOtherStandbys();
             environment.scheduler().schedule(cluster.switches()::promote, DELAY_NANOS);
         }
     }

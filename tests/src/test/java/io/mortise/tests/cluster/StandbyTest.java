@@ -329,6 +329,16 @@ class StandbyTest {
     }
 
     @Test
+    void membersWithAnotherKeyDoNotCountAsLost() throws Exception {
+        cluster.stop(STANDBY);
+        cluster.withKey().start(STANDBY);
+        Await.until("the open standby", () -> standby(STANDBY).path("promotable").asBoolean());
+
+        assertThat(cluster.command(STANDBY, "cluster promote --force"))
+                .contains("of the first site answers", "key");
+    }
+
+    @Test
     void theNextStartCompletesAnInterruptedPromotion() throws Exception {
         loseSite();
         cluster.stop(STANDBY);

@@ -112,6 +112,12 @@ public final class SiteSwitches {
                         "node %d of the first site answers. If its cluster works, add --planned, which loses nothing. Otherwise stop that node, or recover the cluster from it"
                                 .formatted(member.nodeId()));
             }
+            if (members.isIncompatible(member.nodeId())) {
+                throw new RefusedException(
+                        Reason.IN_USE,
+                        "node %d of the first site answers and may serve clients, but %s. Correct that, or stop that node"
+                                .formatted(member.nodeId(), member.problem()));
+            }
         }
     }
 

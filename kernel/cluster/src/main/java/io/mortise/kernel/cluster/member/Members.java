@@ -189,6 +189,12 @@ public final class Members implements AutoCloseable {
                 .allMatch(it -> it != null && it.hasPolled());
     }
 
+    /** Returns true if a node answers, but with another key or protocol. */
+    public boolean isIncompatible(int nodeId) {
+        PeerMonitor monitor = monitors.get(nodeId);
+        return monitor != null && monitor.isIncompatible();
+    }
+
     /** Returns the roster of a promoted standby of this cluster that answers, or null. */
     public @Nullable Roster successor() {
         for (StatusResponse response : currentResponses().values()) {

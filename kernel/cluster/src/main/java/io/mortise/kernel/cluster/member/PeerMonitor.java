@@ -42,6 +42,7 @@ final class PeerMonitor {
     private long askedMillis;
     private long clockSkewMillis;
     private boolean polled;
+    private boolean incompatible;
 
     /** Why the last poll failed, or null if it succeeded. */
     private @Nullable String failure = "it has not answered yet";
@@ -101,6 +102,7 @@ final class PeerMonitor {
         polling = false;
         polled = true;
         failure = reason;
+        incompatible = needsOperator;
         if (needsOperator) {
             response = null;
             logError(reason);
@@ -111,6 +113,7 @@ final class PeerMonitor {
         polling = false;
         polled = true;
         failure = null;
+        incompatible = false;
         response = received;
         responseNanos = clock.nanoTime();
         String mismatch = mismatch(received);
@@ -175,6 +178,11 @@ final class PeerMonitor {
     /** Returns true once a poll has succeeded or failed. */
     synchronized boolean hasPolled() {
         return polled;
+    }
+
+    /** Returns true if a node answered the last poll, but with another key or protocol. */
+    synchronized boolean isIncompatible() {
+        return incompatible;
     }
 
     /** Returns true if the last poll found a release below the minimum feature level. */

@@ -203,6 +203,23 @@ class StandbyTest {
     }
 
     @Test
+    void theFirstSiteStaysSupersededAfterASwitchBack() throws Exception {
+        loseSite();
+        assertThat(cluster.command(STANDBY, "cluster promote --force")).contains("is active");
+        cluster.loseDisk(0);
+        cluster.listNodesUpTo(STANDBY);
+        cluster.startStandby(0);
+        assertThat(cluster.command(0, "cluster promote --planned")).contains("node 0 is active");
+        awaitStandby(STANDBY);
+
+        cluster.start(1);
+        cluster.start(2);
+
+        assertThat(cluster.awaitRefusal(1)).contains("was promoted");
+        assertThat(cluster.awaitRefusal(2)).contains("was promoted");
+    }
+
+    @Test
     void onlyOneOfTwoStandbysIsPromoted() throws Exception {
         int ahead = STANDBY + 1;
         cluster.startStandby(ahead);

@@ -202,7 +202,7 @@ public final class Members implements AutoCloseable {
             if (roster != null
                     && roster.predecessor() != null
                     && known.hasEntered()
-                    && roster.predecessor().group().equals(known.roster().group())) {
+                    && roster.predecessor().groups().anyMatch(known.roster().group()::equals)) {
                 return roster;
             }
         }
@@ -350,7 +350,7 @@ public final class Members implements AutoCloseable {
             if (outdated != null) {
                 entered.completeExceptionally(outdated.asException());
                 removal.complete(outdated);
-            } else if (successor != null && successor.demotes(known.self())) {
+            } else if (successor != null && demotesThisNode(successor)) {
                 demotion.complete(null);
             } else if (successor != null || known.isSuperseded()) {
                 known.markSuperseded();
@@ -376,6 +376,14 @@ public final class Members implements AutoCloseable {
         } finally {
             writing.unlock();
         }
+    }
+
+    /** Only the data of the last predecessor is a prefix of the successor's. */
+    private boolean demotesThisNode(Roster successor) {
+        Predecessor last = successor.predecessor();
+        return last != null
+                && last.group().equals(known.roster().group())
+                && successor.demotes(known.self());
     }
 
     /**

@@ -15,6 +15,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.directory.SmallFile;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.testing.Await;
@@ -31,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Gatherers;
@@ -44,14 +47,24 @@ class StandbyTest {
 
     @TempDir private Path folder;
     private EmbeddedCluster cluster;
+    private final Map<Integer, UsersFile> users = new HashMap<>();
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new EmbeddedCluster(folder, "").with("maxRaftLogBytes: " + (16 << 20)).start();
+        cluster =
+                new EmbeddedCluster(folder, "", this::giveUsers)
+                        .with("maxRaftLogBytes: " + (16 << 20))
+                        .start();
         cluster.createTopic("orders", Map.of());
         cluster.produce("orders", List.of("first"));
         cluster.startStandby(STANDBY);
         awaitStandby(STANDBY);
+    }
+
+    private void giveUsers(int id, EmbeddedBroker.Builder node) {
+        if (users.containsKey(id)) {
+            node.users(users.get(id));
+        }
     }
 
     @AfterEach
@@ -343,6 +356,30 @@ class StandbyTest {
                 () -> standby(cluster.awaitActive()).path("obstacle").asText().contains("topics"));
         assertThat(cluster.command(STANDBY, "cluster promote --planned --force"))
                 .contains("its section topics differs");
+    }
+
+    @Test
+    void aPromotionImportsNoUsersThatTheClusterLacks() throws Exception {
+        cluster.stop(STANDBY);
+        users.put(STANDBY, UsersFile.read("users.yaml", "users: [{name: gone, password: secret}]"));
+        cluster.start(STANDBY);
+        awaitObstacle("users.yaml");
+        loseSite();
+        cluster.stop(STANDBY);
+        cluster.start(STANDBY);
+        awaitObstacle("users.yaml");
+        assertThat(cluster.command(STANDBY, "cluster promote --force"))
+                .contains("its users.yaml differs");
+
+        cluster.stop(STANDBY);
+        users.clear();
+        cluster.start(STANDBY);
+        Await.until("the open standby", () -> standby(STANDBY).path("promotable").asBoolean());
+    }
+
+    private void awaitObstacle(String text) {
+        Await.until(
+                "the obstacle", () -> standby(STANDBY).path("obstacle").asText().contains(text));
     }
 
     @Test

@@ -8,6 +8,9 @@ import io.mortise.kernel.cluster.ClusterFolder;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.StandbyStatus;
 import io.mortise.kernel.cluster.member.NodeInventory;
+import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.cluster.member.NodeRole;
+import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.member.StandbyReport;
 import io.mortise.kernel.cluster.replication.CheckpointFile;
 import io.mortise.kernel.directory.SmallFile;
@@ -30,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -38,7 +42,8 @@ import java.util.function.Supplier;
 
 /**
  * Finds out whether this standby could be promoted, and what it would lack. It also stores its
- * measurement of the lag, which must outlast a restart after the loss of the members. Thread-safe.
+ * measurement of the lag and a fingerprint of the members' users.yaml, which must outlast a restart
+ * after the loss of the members. Thread-safe.
  */
 final class StandbyAssessment implements AutoCloseable {
     private static final int MAGIC = 0x4D43_5342; // "MCSB"
@@ -58,6 +63,9 @@ final class StandbyAssessment implements AutoCloseable {
     private volatile StandbyReport report;
     private boolean closed;
 
+    /** The fingerprint of the active node's users.yaml, or null if none has been seen. */
+    private @Nullable Short clusterUsers;
+
     StandbyAssessment(NodeComponents node, ClusterNode cluster, Supplier<NodeInventory> inventory)
             throws IOException {
         DiskFileLayer folder = node.core().files().below(ClusterFolder.NAME);
@@ -73,6 +81,7 @@ final class StandbyAssessment implements AutoCloseable {
                         "it is opening its logs",
                         List.of(),
                         stored == null ? 0 : stored.getLong());
+        this.clusterUsers = stored != null && stored.hasRemaining() ? stored.getShort() : null;
         this.refreshing =
                 node.core().environment().scheduler().repeat(this::refresh, REFRESH_NANOS);
         refresh();
@@ -89,7 +98,8 @@ final class StandbyAssessment implements AutoCloseable {
         try {
             if (!closed && cluster.members().isStandby()) {
                 boolean copying = checkpoint.hasUnfinishedCopy();
-                report = new StandbyReport(copying, obstacle(copying), gaps(), storeTime());
+                long completeMillis = store();
+                report = new StandbyReport(copying, obstacle(copying), gaps(), completeMillis);
             }
         } catch (IOException failed) {
             report =
@@ -103,14 +113,35 @@ final class StandbyAssessment implements AutoCloseable {
         }
     }
 
-    private long storeTime() throws IOException {
+    /** Returns the time before which this node has everything. */
+    private long store() throws IOException {
         StandbyStatus own = cluster.status().standby(cluster.nodeId());
-        Long millis = own == null ? null : own.completeMillis();
-        if (millis == null || millis == report.completeMillis()) {
-            return report.completeMillis();
+        Long measured = own == null ? null : own.completeMillis();
+        long millis = measured == null ? report.completeMillis() : measured;
+        Short users = activeUsers();
+        if (millis != report.completeMillis() || !Objects.equals(users, clusterUsers)) {
+            ByteBuffer body =
+                    ByteBuffer.allocate(Long.BYTES + (users == null ? 0 : Short.BYTES))
+                            .putLong(millis);
+            timeFile.write((users == null ? body : body.putShort(users)).array());
+            clusterUsers = users;
         }
-        timeFile.write(ByteBuffer.allocate(Long.BYTES).putLong(millis).array());
         return millis;
+    }
+
+    private @Nullable Short activeUsers() {
+        for (PeerStatus member : cluster.peers()) {
+            NodeReport reported = member.currentReport();
+            if (reported != null && reported.role() == NodeRole.ACTIVE) {
+                return fingerprint(reported.inventory().users());
+            }
+        }
+        return clusterUsers;
+    }
+
+    /** The fingerprint is too short to confirm a guessed password. */
+    private static short fingerprint(String digest) {
+        return (short) digest.hashCode();
     }
 
     private @Nullable String obstacle(boolean copying) {
@@ -119,6 +150,11 @@ final class StandbyAssessment implements AutoCloseable {
         }
         if (!node.logs().fullDisks().isEmpty()) {
             return "its disk is full";
+        }
+        String users = inventory.get().users();
+        // The promoted node imports its own file, which could bring removed users back.
+        if (!users.isEmpty() && clusterUsers != null && clusterUsers != fingerprint(users)) {
+            return "its users.yaml differs from the cluster's. Copy that file, or remove its own";
         }
         TopicPolicy own = node.options().config().topics();
         String topics = ClusterDefinitions.text(ClusterDefinitions.topics(image(), own));

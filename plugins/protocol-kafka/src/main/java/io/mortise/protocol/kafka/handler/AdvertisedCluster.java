@@ -54,6 +54,19 @@ record AdvertisedCluster(
         return new AdvertisedCluster(broker, nodes.getFirst(), nodes, true);
     }
 
+    /**
+     * Omits unreachable members, as Kafka does: a share consumer keeps a leader for as long as it
+     * is listed. A majority is always listed, so that a client knows a node of each later one.
+     */
+    List<Broker.Node> liveNodes() {
+        List<Broker.Member> others = spread ? List.of() : broker.otherMembers();
+        List<Integer> down =
+                others.stream().filter(it -> !it.reachable()).map(Broker.Member::id).toList();
+        return 2 * down.size() > others.size()
+                ? nodes
+                : nodes.stream().filter(it -> !down.contains(it.id())).toList();
+    }
+
     Assignment assignment(Partition partition) {
         Broker.ReplicaSet stored = broker.replicas();
         if (!spread) {

@@ -111,8 +111,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     }
 
     /**
-     * Returns the nodes to advertise. Producers and consumers learn all of them, so that they find
-     * the next active node. A member answers a request for no topics with only the controller,
+     * Returns the nodes to advertise. Producers and consumers learn all live ones, so that they
+     * find the next active node. A member answers a request for no topics with only the controller,
      * because the admin client sends ListGroups and ListTransactions to every node of that
      * response, and fails if one of them is down. Broker nodes are listed only while they are up,
      * and each may be named as a coordinator, which librdkafka looks up in such a response.
@@ -121,7 +121,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
             Request<MetadataRequestData> request, AdvertisedCluster cluster) {
         List<MetadataRequestTopic> asked = request.message().topics();
         boolean noTopics = request.version() >= NULL_IS_ALL && asked != null && asked.isEmpty();
-        return noTopics && !cluster.spread() ? List.of(cluster.controller()) : cluster.nodes();
+        return noTopics && !cluster.spread() ? List.of(cluster.controller()) : cluster.liveNodes();
     }
 
     private void addTopics(

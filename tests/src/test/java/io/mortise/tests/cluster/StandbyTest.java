@@ -359,7 +359,7 @@ class StandbyTest {
     }
 
     @Test
-    void aPromotionImportsNoUsersThatTheClusterLacks() throws Exception {
+    void aPromotionOpensNoAccessThatTheClusterDenies() throws Exception {
         cluster.stop(STANDBY);
         users.put(STANDBY, UsersFile.read("users.yaml", "users: [{name: gone, password: secret}]"));
         cluster.start(STANDBY);
@@ -373,6 +373,12 @@ class StandbyTest {
 
         cluster.stop(STANDBY);
         users.clear();
+        cluster.configure(STANDBY, "roles: [standby]\nsecurity: {anonymous: false}");
+        cluster.start(STANDBY);
+        awaitObstacle("section security");
+
+        cluster.stop(STANDBY);
+        cluster.configure(STANDBY, "roles: [standby]");
         cluster.start(STANDBY);
         Await.until("the open standby", () -> standby(STANDBY).path("promotable").asBoolean());
     }

@@ -249,8 +249,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
         var shared = closings.add(new SharedSettings(node, cluster), SharedSettings::close);
         var assessment =
                 closings.add(
-                        new StandbyAssessment(node, cluster, shared::inventory),
-                        StandbyAssessment::close);
+                        new StandbyAssessment(node, cluster, shared), StandbyAssessment::close);
         CompletionStage<Void> entered =
                 cluster.connect(node.logs(), describe(lastFailure, shared, assessment));
         ClusterBundlePeers.serve(

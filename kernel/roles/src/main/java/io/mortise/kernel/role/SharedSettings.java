@@ -38,6 +38,9 @@ import java.util.stream.Collectors;
  * Thread-safe.
  */
 final class SharedSettings implements AutoCloseable {
+    /** The key of a {@linkplain #digests digest}. */
+    static final String SECURITY = "the section security";
+
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedSettings.class);
@@ -120,7 +123,7 @@ final class SharedSettings implements AutoCloseable {
     /** Returns the digests of the settings that the inventory lacks, by their name in messages. */
     Map<String, String> digests() {
         String security = config.anonymous() + " " + config.usersFileMode();
-        return Map.of("the section security", Integer.toHexString(security.hashCode()));
+        return Map.of(SECURITY, Integer.toHexString(security.hashCode()));
     }
 
     /** Reads users.yaml again, as an election would. */

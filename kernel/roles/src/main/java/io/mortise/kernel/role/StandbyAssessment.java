@@ -38,12 +38,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Finds out whether this standby could be promoted, and what it would lack. It also stores its
- * measurement of the lag and a fingerprint of the members' users.yaml, which must outlast a restart
- * after the loss of the members. Thread-safe.
+ * measurement of the lag and fingerprints of the members' settings for access, which must outlast a
+ * restart after the loss of the members. Thread-safe.
  */
 final class StandbyAssessment implements AutoCloseable {
     private static final int MAGIC = 0x4D43_5342; // "MCSB"
@@ -52,7 +51,7 @@ final class StandbyAssessment implements AutoCloseable {
 
     private final NodeComponents node;
     private final ClusterNode cluster;
-    private final Supplier<NodeInventory> inventory;
+    private final SharedSettings settings;
     private final CheckpointFile checkpoint;
     private final SmallFile timeFile;
     private final Registration refreshing;
@@ -63,15 +62,25 @@ final class StandbyAssessment implements AutoCloseable {
     private volatile StandbyReport report;
     private boolean closed;
 
-    /** The fingerprint of the active node's users.yaml, or null if none has been seen. */
-    private @Nullable Short clusterUsers;
+    /** Null until an active node has been seen. */
+    private @Nullable Access clusterAccess;
 
-    StandbyAssessment(NodeComponents node, ClusterNode cluster, Supplier<NodeInventory> inventory)
+    /** The fingerprints of users.yaml and of the section {@code security}. */
+    private record Access(short users, short security) {
+        /** The fingerprints are too short to confirm a guessed password. */
+        static Access of(NodeInventory inventory, Map<String, String> digests) {
+            return new Access(
+                    (short) inventory.users().hashCode(),
+                    (short) Objects.hashCode(digests.get(SharedSettings.SECURITY)));
+        }
+    }
+
+    StandbyAssessment(NodeComponents node, ClusterNode cluster, SharedSettings settings)
             throws IOException {
         DiskFileLayer folder = node.core().files().below(ClusterFolder.NAME);
         this.node = node;
         this.cluster = cluster;
-        this.inventory = inventory;
+        this.settings = settings;
         this.checkpoint = new CheckpointFile(folder);
         this.timeFile = new SmallFile(folder, "", "complete", MAGIC, 1);
         ByteBuffer stored = timeFile.read();
@@ -81,7 +90,10 @@ final class StandbyAssessment implements AutoCloseable {
                         "it is opening its logs",
                         List.of(),
                         stored == null ? 0 : stored.getLong());
-        this.clusterUsers = stored != null && stored.hasRemaining() ? stored.getShort() : null;
+        this.clusterAccess =
+                stored != null && stored.hasRemaining()
+                        ? new Access(stored.getShort(), stored.getShort())
+                        : null;
         this.refreshing =
                 node.core().environment().scheduler().repeat(this::refresh, REFRESH_NANOS);
         refresh();
@@ -118,30 +130,28 @@ final class StandbyAssessment implements AutoCloseable {
         StandbyStatus own = cluster.status().standby(cluster.nodeId());
         Long measured = own == null ? null : own.completeMillis();
         long millis = measured == null ? report.completeMillis() : measured;
-        Short users = activeUsers();
-        if (millis != report.completeMillis() || !Objects.equals(users, clusterUsers)) {
+        Access access = activeAccess();
+        if (millis != report.completeMillis() || !Objects.equals(access, clusterAccess)) {
             ByteBuffer body =
-                    ByteBuffer.allocate(Long.BYTES + (users == null ? 0 : Short.BYTES))
+                    ByteBuffer.allocate(Long.BYTES + (access == null ? 0 : 2 * Short.BYTES))
                             .putLong(millis);
-            timeFile.write((users == null ? body : body.putShort(users)).array());
-            clusterUsers = users;
+            if (access != null) {
+                body.putShort(access.users()).putShort(access.security());
+            }
+            timeFile.write(body.array());
+            clusterAccess = access;
         }
         return millis;
     }
 
-    private @Nullable Short activeUsers() {
+    private @Nullable Access activeAccess() {
         for (PeerStatus member : cluster.peers()) {
             NodeReport reported = member.currentReport();
             if (reported != null && reported.role() == NodeRole.ACTIVE) {
-                return fingerprint(reported.inventory().users());
+                return Access.of(reported.inventory(), reported.settings());
             }
         }
-        return clusterUsers;
-    }
-
-    /** The fingerprint is too short to confirm a guessed password. */
-    private static short fingerprint(String digest) {
-        return (short) digest.hashCode();
+        return clusterAccess;
     }
 
     private @Nullable String obstacle(boolean copying) {
@@ -151,10 +161,15 @@ final class StandbyAssessment implements AutoCloseable {
         if (!node.logs().fullDisks().isEmpty()) {
             return "its disk is full";
         }
-        String users = inventory.get().users();
+        NodeInventory inventory = settings.inventory();
+        Access access = Access.of(inventory, settings.digests());
+        Access wanted = Objects.requireNonNullElse(clusterAccess, access);
         // The promoted node imports its own file, which could bring removed users back.
-        if (!users.isEmpty() && clusterUsers != null && clusterUsers != fingerprint(users)) {
+        if (!inventory.users().isEmpty() && access.users() != wanted.users()) {
             return "its users.yaml differs from the cluster's. Copy that file, or remove its own";
+        }
+        if (access.security() != wanted.security()) {
+            return "its section security differs from the cluster's";
         }
         TopicPolicy own = node.options().config().topics();
         String topics = ClusterDefinitions.text(ClusterDefinitions.topics(image(), own));
@@ -174,7 +189,7 @@ final class StandbyAssessment implements AutoCloseable {
                         !engines.getOrDefault(it.engineOf(it.generation()), Set.of(Durability.DISK))
                                 .contains(Durability.DISK));
         MetadataImage image = image();
-        if (inventory.get().remoteEpoch() == 0) {
+        if (settings.inventory().remoteEpoch() == 0) {
             addGap(
                     gaps,
                     "the records in the cluster's object store, which it does not see",

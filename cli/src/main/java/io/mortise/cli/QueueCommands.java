@@ -30,6 +30,7 @@ import java.util.stream.Stream;
             QueueCommands.Peek.class,
             QueueCommands.Replay.class,
             QueueCommands.Move.class,
+            QueueImportCommand.class,
             QueueCommands.Purge.class
         })
 final class QueueCommands {

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Builds the TLS context for a private certificate authority. */
-final class TrustedCertificates {
+public final class TrustedCertificates {
     private TrustedCertificates() {}
 
     /**
@@ -24,7 +24,7 @@ final class TrustedCertificates {
      *
      * @throws IllegalArgumentException if the text has no valid certificate
      */
-    static SSLContext context(String pem) {
+    public static SSLContext context(String pem) {
         try {
             Collection<? extends Certificate> certificates =
                     CertificateFactory.getInstance("X.509")

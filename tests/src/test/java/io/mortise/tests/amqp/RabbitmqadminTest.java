@@ -4,13 +4,8 @@ package io.mortise.tests.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.rabbitmq.client.AMQP;
-import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
-import com.rabbitmq.client.GetResponse;
 
 import io.mortise.connector.testing.TestTools;
 
@@ -20,12 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** RabbitMQ's own command line of the management API. */
@@ -70,59 +63,6 @@ class RabbitmqadminTest {
         String said = Files.readString(output);
         assertThat(process.exitValue()).as("%s: %s", line, said).isZero();
         return said;
-    }
-
-    /** Runs the guide's commands, and publishes a backlog as the guide's shovel does. */
-    @Test
-    void theMigrationGuideMovesARetryQueueWithItsRoutingKeys() throws Exception {
-        String guide =
-                Files.readString(
-                        Path.of(
-                                System.getProperty("mortise.root"),
-                                "docs/migrating-from-rabbitmq.md"));
-        JsonNode shovel =
-                new JsonMapper()
-                        .readTree(
-                                guide.substring(
-                                        guide.indexOf("{\"src-protocol"), guide.indexOf("}'") + 1));
-        String[] login = URI.create(shovel.path("dest-uri").asText()).getUserInfo().split(":", 2);
-        try (Connection application = broker.connect()) {
-            Channel channel = application.createChannel();
-            channel.exchangeDeclare("work", "topic", true);
-            channel.queueDeclare("jobs", true, false, false, null);
-            channel.queueBind("jobs", "work", "job.*");
-            channel.queueDeclare(
-                    "invoices", true, false, false, Map.of("x-dead-letter-exchange", "work"));
-
-            runFromGuide(guide, "declare");
-            try (Connection mover = broker.factory(login[0], login[1]).newConnection()) {
-                Channel target = mover.createChannel();
-                target.confirmSelect();
-                target.basicPublish(
-                        shovel.path("dest-exchange").asText(""),
-                        shovel.path("dest-queue").asText("job.mail"),
-                        new AMQP.BasicProperties.Builder().deliveryMode(2).userId("till").build(),
-                        new byte[] {1});
-                target.waitForConfirmsOrDie(30_000);
-            }
-            runFromGuide(guide, "delete");
-
-            GetResponse waiting = channel.basicGet("invoices", false);
-            assertThat(waiting.getEnvelope().getRoutingKey()).isEqualTo("job.mail");
-            assertThat(waiting.getProps().getUserId()).isEqualTo("till");
-            channel.basicReject(waiting.getEnvelope().getDeliveryTag(), false);
-            ManagementClient.await("the job is retried", () -> channel.messageCount("jobs") == 1);
-            channel.queueDelete("invoices");
-            channel.queueDelete("jobs");
-            channel.exchangeDelete("work");
-        }
-    }
-
-    private static void runFromGuide(String guide, String verb) throws Exception {
-        String program = "rabbitmqadmin -P 15673 ";
-        for (String line : guide.lines().filter(it -> it.startsWith(program + verb)).toList()) {
-            run(line.substring(program.length()).replace(" &&", "").split(" ", -1));
-        }
     }
 
     @Test

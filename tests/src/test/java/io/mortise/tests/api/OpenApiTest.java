@@ -14,6 +14,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.rabbitmq.client.Connection;
 
 import io.mortise.connector.testing.ConnectorArchive;
+import io.mortise.connector.testing.RabbitServer;
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.spi.admin.Administration;
@@ -383,6 +384,12 @@ class OpenApiTest {
         api.call(200, "PUT", "/topology/queues", "{'name': 'parked'}");
         api.post("/queues/=../move", "{'to': 'parked', 'preview': true}");
         api.post("/queues/=../discard", "{'limit': 1}");
+        try (var rabbit = new RabbitServer()) {
+            api.post(
+                    "/queues/parked/import",
+                    "{'host': '127.0.0.1', 'port': %d, 'user': 'guest', 'password': 'guest'}"
+                            .formatted(rabbit.port()));
+        }
         api.post("/topology/queues/delete", "{'name': 'parked'}");
         api.post("/queues/=../purge", "");
         String publish = "/exchanges/amq.default/publish";

@@ -120,6 +120,7 @@ public final class OperationsService implements LoadService {
                 watching.groups(),
                 new StoppedGroupOwners(topics, protocols, core.plugins()::isInstalled));
         QueueRemovalRoutes.add(admin, topics, node.queues(), browser, protocols);
+        QueueImportRoute.add(admin, protocols);
         QueueRoutes.add(
                 admin, node.queues(), topics, browser, protocols, measured, watching.queues());
     }

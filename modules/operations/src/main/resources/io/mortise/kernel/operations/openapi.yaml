@@ -983,6 +983,48 @@ paths:
                   skippedBecause: {type: object, additionalProperties: {type: integer, format: int64}}
         default: {$ref: '#/components/responses/Refused'}
 
+  /queues/{name}/import:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: importQueueMessages
+      x-discards: never
+      tags: [queues]
+      summary: Move messages from RabbitMQ's queue of the same name
+      description: Moves messages for about two seconds; repeat it until none remain. A message is acknowledged in RabbitMQ once it is durable here. Needs `alter` on the broker and `write` on the queue.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [host, port, user, password]
+              properties:
+                host: {type: string}
+                port: {type: integer, minimum: 1, maximum: 65535}
+                tls: {type: boolean}
+                ca: {type: [string, 'null'], description: 'The certificates to trust, as PEM; by default those of the JDK'}
+                virtualHost: {type: string, default: /}
+                user: {type: string}
+                password: {type: string}
+                subscribe: {type: boolean, description: 'Takes the messages with a consumer, which is faster. Never set it for an auto-delete queue, which RabbitMQ would delete with its messages'}
+                useTimestamps: {type: boolean, description: Counts the time to live of a message from its timestamp property}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [moved, remaining, restartedLifetimes]
+                properties:
+                  moved: {type: integer, format: int64}
+                  remaining: {type: integer, format: int64, description: 'The ready messages in RabbitMQ, or -1 if they are unknown'}
+                  restartedLifetimes: {type: integer, format: int64, description: 'The moved messages whose time to live starts again, because their age is unknown'}
+                  obstacle: {type: string, description: Why no further message can be moved now. Absent if nothing prevents it}
+        default: {$ref: '#/components/responses/Refused'}
+
   /queues/{name}/discard:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:

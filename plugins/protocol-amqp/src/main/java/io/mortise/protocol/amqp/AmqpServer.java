@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp;
 
 import io.mortise.connections.ServedLoops;
+import io.mortise.protocol.amqp.backlog.BacklogImporter;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.handler.AmqpChannelHandler;
@@ -41,6 +42,7 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolExchanges;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.protocol.ProtocolTopology;
+import io.mortise.spi.protocol.QueueImporter;
 import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.protocol.TopicNaming;
@@ -69,6 +71,7 @@ final class AmqpServer
                 ProtocolTopology,
                 ProtocolConsumers,
                 ExchangePublisher,
+                QueueImporter,
                 TopicNaming,
                 DiskLimit,
                 TenantSettings,
@@ -82,6 +85,7 @@ final class AmqpServer
     private final AdministeredQueues queues;
     private final AdministeredExchanges exchanges;
     private final AdministeredTopology topology;
+    private final BacklogImporter importer;
     private final Clients clients;
     private final Registration gauge;
     private final Registration revocations;
@@ -118,6 +122,8 @@ final class AmqpServer
                         context.scheduler(),
                         settings.diskFreeLimitBytes(),
                         this::lowOnDisk);
+        this.importer =
+                new BacklogImporter(context, hosts, alarm::shortage, settings.maxMessageBytes());
         ManagementContext inside =
                 new ManagementContext(
                         context,
@@ -281,6 +287,11 @@ final class AmqpServer
     }
 
     @Override
+    public Progress importMessages(TenantId tenant, String queue, Source source, Options options) {
+        return importer.importMessages(tenant, queue, source, options);
+    }
+
+    @Override
     public List<ConsumerInfo> consumers(TenantId tenant, String queue) {
         return clients.gather(
                 (connection, found) -> {
@@ -355,6 +366,7 @@ final class AmqpServer
         if (open != null) {
             open.close();
         }
+        importer.stop();
         alarm.close();
         management.close();
         topology.close();

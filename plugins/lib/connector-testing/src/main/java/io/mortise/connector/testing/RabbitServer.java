@@ -33,14 +33,14 @@ public final class RabbitServer implements AutoCloseable {
      * @param configuration additional lines for rabbitmq.conf
      */
     public RabbitServer(String... configuration) throws IOException, InterruptedException {
-        this(DEBIAN_PROGRAMS, configuration);
+        this(DEBIAN_PROGRAMS, List.of(), configuration);
     }
 
-    private RabbitServer(Path programs, String... configuration)
+    private RabbitServer(Path programs, List<String> plugins, String... configuration)
             throws IOException, InterruptedException {
         this.programs = TestTools.file(programs);
         folder = Files.createTempDirectory("mortise-rabbitmq");
-        Files.writeString(folder.resolve("plugins"), "[].\n");
+        Files.writeString(folder.resolve("plugins"), plugins + ".\n");
         Files.writeString(
                 folder.resolve("rabbitmq.conf"),
                 "listeners.tcp.1 = 127.0.0.1:%d\n%s\n"
@@ -56,7 +56,25 @@ public final class RabbitServer implements AutoCloseable {
 
     /** Starts a node of RabbitMQ 4 from conda-forge. */
     public static RabbitServer version4() throws IOException, InterruptedException {
-        return new RabbitServer(TestTools.servers().resolve("rabbitmq-server/bin"));
+        return new RabbitServer(version4Programs(), List.of());
+    }
+
+    /**
+     * Starts a node with the management API.
+     *
+     * @param majorVersion 3 or 4
+     * @param configuration additional lines for rabbitmq.conf, with the API's address
+     */
+    public static RabbitServer withManagement(int majorVersion, String... configuration)
+            throws IOException, InterruptedException {
+        return new RabbitServer(
+                majorVersion == 3 ? DEBIAN_PROGRAMS : version4Programs(),
+                List.of("rabbitmq_management"),
+                configuration);
+    }
+
+    private static Path version4Programs() {
+        return TestTools.servers().resolve("rabbitmq-server/bin");
     }
 
     private ServerProcess launch() throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.host.HostLimits.Kind;
 import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.InboundMapping;
 import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.routing.Binding;
@@ -28,6 +29,7 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.Queues;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.runtime.Clock;
 import io.netty.buffer.ByteBuf;
 
@@ -674,6 +676,17 @@ public final class VirtualHost {
     /** Returns the address that only this queue reads. */
     public Address addressOf(String queue) {
         return reads(queue) ? Addresses.ofQueue(queue) : Addresses.ofStream(queue);
+    }
+
+    /**
+     * Appends a message for one queue that is not a stream, without routing it or checking any
+     * right or limit. The messages of one thread keep the order of the calls.
+     *
+     * @param body taken
+     * @return a stage that completes when the message is durable
+     */
+    public CompletionStage<Void> append(DeclaredQueue queue, List<Header> headers, ByteBuf body) {
+        return keeper().publish(InboundMapping.message(addressOf(queue.name()), headers, body));
     }
 
     /**

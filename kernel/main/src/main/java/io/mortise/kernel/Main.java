@@ -237,7 +237,7 @@ public final class Main {
                 .filter(it -> !it.internal() && it.roots().size() < it.partitions().size())
                 .map(
                         it ->
-                                "topic '%s' of tenant '%s' is not tiered, so it is restored empty"
+                                "topic '%s' of tenant '%s' is not tiered, so only its pending messages are restored"
                                         .formatted(it.name(), it.tenant().name()))
                 .sorted()
                 .forEach(System.out::println);

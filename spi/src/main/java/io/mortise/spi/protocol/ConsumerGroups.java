@@ -31,6 +31,17 @@ public interface ConsumerGroups {
     CompletionStage<Group> group(TenantId tenant, String name);
 
     /**
+     * Returns true if the protocol's users regard a group's unread records as the contents of a
+     * queue. The backups in an object store then contain these records, also of topics that are not
+     * tiered.
+     *
+     * @since 1.4
+     */
+    default boolean treatsTopicsAsQueues() {
+        return false;
+    }
+
+    /**
      * A snapshot of a consumer group.
      *
      * @param state the protocol's name for the group's state

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -145,7 +146,9 @@ class BackupAgainTest {
                         });
         var about = new BackupOrigin(1, 7, "a-cluster", "test");
         var plugins = new VolatileFileLayer(3);
-        var source = new BackupSource(about, metadata, topics, logs.logs(), plugins, scheduler);
+        var source =
+                new BackupSource(
+                        about, metadata, topics, logs.logs(), plugins, scheduler, _ -> List.of());
         BackupRun.Result made = BackupRun.create(source, moving, "b", BackupRun.Scope.ALL);
         assertThat(moving.done).isTrue();
         assertThat(made.logs()).isEqualTo(1);

@@ -30,6 +30,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
@@ -59,6 +60,9 @@ public final class BackupRun {
      */
     private static final long SPARE_BYTES = 512 << 20;
 
+    /** Pending records are uploaded again in every cycle, and a longer backup delays the next. */
+    private static final long MAX_PENDING_BYTES = 4L << 30;
+
     private final BackupSource source;
     private final FileLayer target;
     private final Scope scope;
@@ -70,6 +74,10 @@ public final class BackupRun {
     private final Set<TopicId> kept = new HashSet<>();
     private final Set<String> leftOut = new TreeSet<>();
     private final FrameBuffer buffer = new FrameBuffer();
+
+    /** Null unless the backup is for the store. */
+    private @Nullable PendingRecords pending;
+
     private int logs;
     private long batches;
     private long batchBytes;
@@ -81,8 +89,8 @@ public final class BackupRun {
         /** Those that are not in the object store, and the roots that name the others. */
         LOCAL,
         /**
-         * Like {@link #LOCAL}, but only of topics that upload. The other logs keep their end
-         * offsets.
+         * Like {@link #LOCAL}, but only of topics that upload. Of topics that are not tiered, it
+         * has the {@link PendingRecords}. All logs keep their end offsets.
          */
         FOR_STORE
     }
@@ -92,7 +100,7 @@ public final class BackupRun {
      *
      * @param bytes the size of the file
      * @param leftOut the topics whose logs were omitted because their engine does not persist data
-     * @param gaps the packed records that were omitted
+     * @param gaps the packed and pending records that were omitted
      */
     public record Result(
             int logs, long batches, long bytes, List<String> leftOut, BackupGaps gaps) {}
@@ -136,7 +144,8 @@ public final class BackupRun {
     }
 
     private BackupGaps gaps() {
-        return packed == null ? BackupGaps.NONE : packed.gaps();
+        BackupGaps ofPacks = packed == null ? BackupGaps.NONE : packed.gaps();
+        return pending == null ? ofPacks : ofPacks.plus(pending.gaps());
     }
 
     private Result create(String name) {
@@ -192,6 +201,10 @@ public final class BackupRun {
 
     private long write(BackupWriter out) throws IOException {
         out.frame(BackupFormat.ABOUT, source.about().encode());
+        if (scope == Scope.FOR_STORE) {
+            // Readers only advance, so the positions that are copied next need nothing earlier.
+            pending = surveyPending();
+        }
         // Copy positions before messages, so that a restore at worst redelivers messages.
         for (BrokerTopic topic : topics(true)) {
             copy(out, ends(List.of(topic)));
@@ -220,6 +233,31 @@ public final class BackupRun {
             }
         }
         return found;
+    }
+
+    private PendingRecords surveyPending() throws IOException {
+        List<Partition> partitions = new ArrayList<>();
+        for (BrokerTopic topic : topics(false)) {
+            for (int i = 0; i < topic.partitionCount(); i++) {
+                Partition partition = topic.partition(i);
+                if (partition != null
+                        && !topic.internal()
+                        && outlivesRestart(topic)
+                        && !isTiered(topic, topic.remoteRoot(i))) {
+                    partitions.add(partition);
+                }
+            }
+        }
+        long budgetBytes =
+                Math.clamp(
+                        (target.usableBytes() - SPARE_BYTES) / 2,
+                        CHUNK_BYTES / 2,
+                        MAX_PENDING_BYTES);
+        return new PendingRecords(partitions, source.readers(), budgetBytes);
+    }
+
+    private static boolean isTiered(BrokerTopic topic, RemoteRoot root) {
+        return root.hasRecords() || topic.config("remote.storage.enable").equals("true");
     }
 
     private static boolean refers(BrokerTopic topic) {
@@ -277,15 +315,22 @@ public final class BackupRun {
                 end = partition.led().highWatermark();
             }
             long logStart = Math.min(partition.led().logStartOffset(), end);
-            boolean tiered =
-                    root.hasRecords() || cut.topic().config("remote.storage.enable").equals("true");
+            boolean tiered = isTiered(cut.topic(), root);
             boolean whole =
                     scope == Scope.ALL
                             || cut.topic().internal()
                             || (scope == Scope.LOCAL && !tiered);
             boolean omitted =
-                    !whole && scope == Scope.FOR_STORE && !cut.topic().tierSettings().uploads();
-            long start = whole ? logStart : tiered ? Math.max(logStart, root.end()) : end;
+                    !whole
+                            && tiered
+                            && scope == Scope.FOR_STORE
+                            && !cut.topic().tierSettings().uploads();
+            long start =
+                    whole
+                            ? logStart
+                            : tiered
+                                    ? Math.max(logStart, root.end())
+                                    : Math.clamp(firstPending(cut), logStart, end);
             if (copied(out, partition, start, end, omitted)) {
                 if (!whole && tiered) {
                     roots.add(
@@ -306,6 +351,10 @@ public final class BackupRun {
                         + "' partition "
                         + cut.partition()
                         + " moves faster than it can be copied");
+    }
+
+    private long firstPending(Cut cut) {
+        return Objects.requireNonNull(pending).start(cut.topic().id(), cut.partition());
     }
 
     /**

@@ -19,4 +19,5 @@ public record BackupSource(
         BrokerTopics topics,
         LogHost logs,
         FileLayer plugins,
-        Scheduler scheduler) {}
+        Scheduler scheduler,
+        PendingReaders readers) {}

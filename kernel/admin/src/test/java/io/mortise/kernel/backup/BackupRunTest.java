@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
@@ -83,7 +84,8 @@ final class BackupRunTest {
 
     private BackupSource source() {
         var about = new BackupOrigin(1, 7, "a-cluster", "test");
-        return new BackupSource(about, metadata, topics, logs.logs(), plugins, scheduler);
+        return new BackupSource(
+                about, metadata, topics, logs.logs(), plugins, scheduler, _ -> List.of());
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.mortise.kernel.admin.TopicRoutes;
 import io.mortise.kernel.admin.TraceRoutes;
 import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupSource;
+import io.mortise.kernel.backup.PendingReaders;
 import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClientsConfig;
@@ -242,6 +243,7 @@ final class ActiveServices {
                 new BacklogRetention(
                         topics, sessions, queues, quotas::isFull, clock, metrics.kernel());
         logs.spareBacklogsOf(backlogs);
+        var pending = new PendingSurvey(topics, queues, backlogs, protocols, readiness, scheduler);
         CompletionStage<?> replayed = replay(ofPlugins.start(recovered, queues), sessions, held);
         topics.specifyAutomaticTopicsWith(protocols::automaticTopic);
         List<TopicReaders> readers =
@@ -296,7 +298,7 @@ final class ActiveServices {
         var requests = new PluginRequests(plugins);
         ConsoleAccess access = role.openConsole(security);
         console = access;
-        AdminRouter admin = openAdministration(self, access, requests);
+        AdminRouter admin = openAdministration(self, access, requests, pending);
         administration = admin;
         var dependents = new TopicDependents(readers, scheduler, readiness::areSessionsReplayed);
         topics.checkDeletionsWith(dependents::requireNone);
@@ -322,7 +324,7 @@ final class ActiveServices {
                         protocols,
                         admin,
                         readers,
-                        this::backupSource,
+                        () -> backupSource(pending),
                         options.secretDirectories());
         for (NodeService service : node.core().services().all()) {
             role.activate(service, active);
@@ -443,7 +445,8 @@ final class ActiveServices {
     }
 
     private AdminRouter openAdministration(
-            NodeBroker self, ConsoleAccess access, PluginRequests requests) throws IOException {
+            NodeBroker self, ConsoleAccess access, PluginRequests requests, PendingReaders pending)
+            throws IOException {
         AdminRouter router =
                 access.newRouter(
                         new AdminRole.Active(
@@ -466,18 +469,19 @@ final class ActiveServices {
                 logs,
                 directory.nodeId(),
                 member == null ? (_, _) -> Map.of() : member::moveProgress);
-        BackupRoutes.add(router, () -> backupSource());
+        BackupRoutes.add(router, () -> backupSource(pending));
         return router;
     }
 
-    private BackupSource backupSource() throws IOException {
+    private BackupSource backupSource(PendingReaders pending) throws IOException {
         var about =
                 new BackupOrigin(
                         clock.wallMillis(),
                         directory.nodeId(),
                         clusterId,
                         BrokerLifecycle.version());
-        return new BackupSource(about, metadata, topics, logs, files.below("plugins"), scheduler);
+        return new BackupSource(
+                about, metadata, topics, logs, files.below("plugins"), scheduler, pending);
     }
 
     private void openControl(AdminRouter admin, PluginRequests requests) {

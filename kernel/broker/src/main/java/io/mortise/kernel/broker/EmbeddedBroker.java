@@ -382,8 +382,8 @@ public final class EmbeddedBroker implements AutoCloseable {
 
         /**
          * Like {@link #restore}, for the newest backup in the configured object store. It takes the
-         * store over, which fences any broker that still uses it. Topics that are not tiered are
-         * restored empty.
+         * store over, which fences any broker that still uses it. Of topics that are not tiered,
+         * only the messages that queues, sessions and sinks have pending are restored.
          */
         public BackupSummary restoreRemote() throws IOException, InterruptedException {
             return Restore.fromStore(options());

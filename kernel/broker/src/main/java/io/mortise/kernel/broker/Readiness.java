@@ -23,6 +23,7 @@ public final class Readiness {
     private final String causeSource;
     private volatile Supplier<List<Alarm>> alarms = List::of;
     private volatile boolean started;
+    private volatile boolean stopping;
     private volatile boolean sessionsReplayed;
     private volatile boolean replayFailed;
     private volatile BooleanSupplier loginPossible = () -> true;
@@ -45,6 +46,10 @@ public final class Readiness {
     /** Returns true from {@link #started} until {@link #stopping}. */
     boolean hasStarted() {
         return started;
+    }
+
+    boolean isStopping() {
+        return stopping;
     }
 
     /** Called when the stored queues and sessions have been replayed. */
@@ -74,6 +79,7 @@ public final class Readiness {
 
     /** Called when the broker is about to stop. */
     public void stopping() {
+        stopping = true;
         started = false;
     }
 

@@ -3,10 +3,11 @@
 package io.mortise.kernel.metadata;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * The packed records that a backup lacks. Only the metadata in a backup, and of a broker that is
- * restored from it, has this definition.
+ * The packed or pending records that a backup lacks. Only the metadata in a backup, and of a broker
+ * that is restored from it, has this definition.
  *
  * @param ranges describes the records of each partition, for an operator
  */
@@ -21,6 +22,13 @@ public record BackupGaps(long records, List<String> ranges) {
 
     public static BackupGaps of(MetadataImage image) {
         return RemoteClaims.read(image, NAME, BackupGaps.class, NONE);
+    }
+
+    /** Returns these gaps followed by others. */
+    public BackupGaps plus(BackupGaps others) {
+        return new BackupGaps(
+                records + others.records,
+                Stream.concat(ranges.stream(), others.ranges.stream()).toList());
     }
 
     MetadataRecord toRecord() {

@@ -54,6 +54,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -368,9 +369,24 @@ public final class QueueRegistry implements Queues, AutoCloseable {
      * stage completes.
      */
     public CompletionStage<Void> surveyGroups(Map<PartitionKey, PendingRange> ranges) {
+        return onEachExecutor(it -> it.surveyGroups(ranges));
+    }
+
+    /**
+     * Like {@link #surveyGroups}, for the queues of every kind.
+     *
+     * @return true if the result is complete; false while queues are being recovered or closed
+     */
+    public CompletionStage<Boolean> surveyAll(Map<PartitionKey, PendingRange> ranges) {
+        return open && log.readable()
+                ? onEachExecutor(it -> it.surveyAll(ranges)).thenApply(_ -> open)
+                : CompletableFuture.completedFuture(false);
+    }
+
+    private CompletionStage<Void> onEachExecutor(Consumer<QueueRetentionHolds> step) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (QueueRetentionHolds each : holds.values()) {
-            done = done.thenRunAsync(() -> each.surveyGroups(ranges), each.executor()::execute);
+            done = done.thenRunAsync(() -> step.accept(each), each.executor()::execute);
         }
         return done;
     }

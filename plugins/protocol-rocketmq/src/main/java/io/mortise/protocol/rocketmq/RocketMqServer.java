@@ -120,6 +120,11 @@ final class RocketMqServer
     }
 
     @Override
+    public boolean treatsTopicsAsQueues() {
+        return true;
+    }
+
+    @Override
     public CompletionStage<Registration> holdCommits(TenantId tenant, String name) {
         return groups.holdCommits(tenant, name);
     }

@@ -8,6 +8,7 @@ import io.mortise.kernel.delivery.lookup.PendingRange;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.backlog.Backlog;
 import io.mortise.kernel.queue.backlog.Stragglers;
+import io.mortise.kernel.queue.core.QueueState;
 import io.mortise.kernel.queue.executor.IdleCheckpoint;
 import io.mortise.kernel.queue.executor.QueueExecutor;
 import io.mortise.spi.Refusal;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Protects the records that the queues of one {@link QueueExecutor} still need from retention, with
@@ -142,8 +144,23 @@ public final class QueueRetentionHolds implements RetentionHold.Holder {
 
     /** Adds what the queues of shared subscriptions, which have no holds, need to some ranges. */
     public void surveyGroups(Map<PartitionKey, PendingRange> ranges) {
+        surveyPending(ranges, QueueState::isSharedSubscription);
+    }
+
+    /** Adds what the queues of every kind need to some ranges. */
+    public void surveyAll(Map<PartitionKey, PendingRange> ranges) {
+        surveyPending(ranges, it -> !it.ended());
+        for (Feed feed : executor.delivery().feeds().all()) {
+            PendingRange range = ranges.get(feed.key());
+            if (range != null) {
+                range.addUnknown(feed.neededFrom());
+            }
+        }
+    }
+
+    private void surveyPending(Map<PartitionKey, PendingRange> ranges, Predicate<QueueState> kind) {
         for (QueueReader queue : queues) {
-            if (!queue.state().isSharedSubscription()) {
+            if (!kind.test(queue.state())) {
                 continue;
             }
             for (Backlog backlog : queue.backlogs().busy()) {

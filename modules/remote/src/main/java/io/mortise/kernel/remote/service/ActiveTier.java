@@ -95,7 +95,7 @@ final class ActiveTier implements TierEnvironment.Owner {
                 this::packedBytes);
         metrics.gauge(
                 "mortise_remote_backup_omitted_records",
-                "Records in packs that the last backup in the object store lacks",
+                "Packed or pending records that the last backup in the object store lacks",
                 () -> gaps.records());
         for (WritePath path : List.of(WritePath.STORE, WritePath.JOURNAL)) {
             metrics.gauge(

@@ -178,6 +178,7 @@
         <!-- Old clients, for the compatibility tests. -->
         <kafka-clients-old.version>3.9.2</kafka-clients-old.version>
         <kafka-clients-oldest.version>2.8.2</kafka-clients-oldest.version>
+        <jose4j.version>0.9.7</jose4j.version>
         <re2j.version>1.9</re2j.version>
         <!-- What kafka-streams is built against; tests only. -->
         <streams-rocksdb.version>10.1.3</streams-rocksdb.version>
@@ -787,6 +788,11 @@
                 <groupId>info.picocli</groupId>
                 <artifactId>picocli</artifactId>
                 <version>${picocli.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.bitbucket.b_c</groupId>
+                <artifactId>jose4j</artifactId>
+                <version>${jose4j.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.apache.kafka</groupId>

@@ -31,6 +31,17 @@
             <artifactId>kafka-clients</artifactId>
         </dependency>
         <dependency>
+            <!-- This library and the next are needed by Kafka's login handler for OAuth. -->
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.bitbucket.b_c</groupId>
+            <artifactId>jose4j</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-connector-testing</artifactId>
             <scope>test</scope>

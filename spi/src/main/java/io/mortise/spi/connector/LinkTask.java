@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.connector;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +50,15 @@ public interface LinkTask extends SourceTask {
         return "none";
     }
 
+    /**
+     * Called before each {@link #assign} with the topics that no id ties to their copies. The task
+     * reports their partitions as {@link #DIVERGED} if the source has other records than the
+     * copies, because such a topic was deleted and created again.
+     *
+     * @since 1.5
+     */
+    default void identifyByContent(Set<String> topics, Copies copies) {}
+
     /** Replaces the partitions to read. They belong to the last result of {@link #topics}. */
     void assign(List<Cursor> cursors) throws Exception;
 
@@ -71,6 +83,18 @@ public interface LinkTask extends SourceTask {
      * @throws RetriableException if they are unavailable, which does not stop the copying
      */
     Map<String, List<GroupOffset>> groupOffsets() throws Exception;
+
+    /**
+     * The local logs of the assigned partitions. Confined to the task's thread.
+     *
+     * @since 1.5
+     */
+    @ProviderType
+    interface Copies {
+        /** Returns the last record of a partition's copy, or null if it has none. Blocks. */
+        @Nullable SinkRecord lastRecord(String topic, int partition)
+                throws IOException, RetriableException;
+    }
 
     /** The offset that a remote group has committed in a partition, with its metadata. */
     record GroupOffset(String topic, int partition, long offset, String metadata) {}

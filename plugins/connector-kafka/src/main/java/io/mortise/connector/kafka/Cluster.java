@@ -16,6 +16,7 @@ import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.apache.kafka.common.security.oauthbearer.internals.secured.HttpJwtRetriever;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+
+import javax.security.auth.login.LoginException;
 
 /** Connection settings, admin requests and error classification for the remote Kafka cluster. */
 final class Cluster {
@@ -178,6 +181,14 @@ final class Cluster {
                 && String.valueOf(cause.getMessage()).contains("No resolvable bootstrap urls")) {
             return new RetriableException(
                     "the other cluster: no host name in bootstrap.servers can be resolved", cause);
+        }
+        // A new client requests its OAuth token. JAAS reports a failure as a printed stack trace.
+        String trace = cause instanceof LoginException ? String.valueOf(cause.getMessage()) : "";
+        if (trace.contains(HttpJwtRetriever.class.getName())) {
+            String reason = trace.lines().findFirst().orElseThrow();
+            return new RetriableException(
+                    "the token endpoint: " + reason.replaceFirst("^([\\w.]+Exception: )+", ""),
+                    cause);
         }
         String message = "the other cluster: " + cause.getMessage();
         if (message.contains("with type TRANSACTION")) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Joins small polls up to a size in memory. A consumer limits only the number of records and their
@@ -41,8 +42,16 @@ final class GatheredPolls {
 
     /** Polls until nothing more has arrived. What it has gathered stays valid if it fails. */
     void gather(KafkaConsumer<byte[], byte[]> consumer, Duration wait) {
+        gather(consumer, wait, () -> true);
+    }
+
+    /** Like the other overload, but also ends as soon as {@code mayFetch} is false. */
+    void gather(KafkaConsumer<byte[], byte[]> consumer, Duration wait, BooleanSupplier mayFetch) {
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(wait);
-        while (add(polled) && bytes < MAX_BYTES && count < enoughRecords) {
+        while (add(polled)
+                && bytes < MAX_BYTES
+                && count < enoughRecords
+                && mayFetch.getAsBoolean()) {
             polled = consumer.poll(Duration.ZERO);
         }
     }

@@ -20,10 +20,14 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
     static final String GROUPS = "source.groups";
     static final String TRUSTED = "source.trusted";
     static final String EXCLUDED_CONFIGS = "topic.configs.exclude";
+    static final String BANDWIDTH = "max.bytes.per.second";
     private static final String COMPRESSION = "compression";
     private static final String FOLLOW_DELETIONS = "follow.deletions";
     private static final String ISOLATION = KafkaSource.CONSUMER + ".isolation.level";
     private static final String GROUP = "Topics";
+
+    /** Below this, the responses that carry no records could use up the bandwidth. */
+    private static final long MIN_BANDWIDTH = 10_000;
 
     @Override
     public String name() {
@@ -70,6 +74,15 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
                                 .oneOf("source", "zstd", "lz4", "snappy", "gzip", "none")
                                 .orElse("source"))
                 .forEach(it -> settings.add(it.in(GROUP)));
+        settings.add(
+                Setting.integer(
+                                BANDWIDTH,
+                                "Limits the bytes that the link fetches to copy records, as they"
+                                        + " are compressed on the line; 0 for no limit. Each task"
+                                        + " gets an equal share.")
+                        .between(0, Long.MAX_VALUE)
+                        .orElse("0")
+                        .in("Connection"));
         settings.addAll(Cluster.settings(KafkaSource.CONSUMER));
         return settings;
     }
@@ -79,6 +92,10 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
         List<SettingFault> faults = KafkaSource.faults(settings);
         if (settings.has(ISOLATION)) {
             faults.add(new SettingFault(ISOLATION, "is controlled by the connector: remove it"));
+        }
+        long bandwidth = settings.integer(BANDWIDTH);
+        if (bandwidth > 0 && bandwidth < MIN_BANDWIDTH) {
+            faults.add(new SettingFault(BANDWIDTH, "must be 0, or at least " + MIN_BANDWIDTH));
         }
         if (!RemoteConfigs.LINKED.containsAll(settings.list(EXCLUDED_CONFIGS))) {
             faults.add(
@@ -133,6 +150,6 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
 
     @Override
     public LinkTask task(TaskContext context) {
-        return new KafkaLinkTask(context.settings());
+        return new KafkaLinkTask(context);
     }
 }

@@ -6,6 +6,7 @@ import io.mortise.spi.connector.LinkTask;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.connector.TaskContext;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -60,6 +61,8 @@ final class KafkaLinkTask implements LinkTask {
     private static final int PROBE_POLLS = 10;
 
     private final Settings settings;
+    private final Bandwidth bandwidth;
+    private final ReplacedTopics replaced;
     private final BrokerBuiltRecords built = new BrokerBuiltRecords(_ -> true);
     private final MetadataWatch watch = new MetadataWatch(built);
     private final Map<TopicPartition, Cursor> cursors = new HashMap<>();
@@ -120,8 +123,10 @@ final class KafkaLinkTask implements LinkTask {
         }
     }
 
-    KafkaLinkTask(Settings settings) {
-        this.settings = settings;
+    KafkaLinkTask(TaskContext context) {
+        this.settings = context.settings();
+        this.bandwidth = new Bandwidth(settings, context.count(), context.plugin().clock());
+        this.replaced = new ReplacedTopics(settings, topics, bandwidth, context.plugin().clock());
     }
 
     @Override
@@ -133,9 +138,11 @@ final class KafkaLinkTask implements LinkTask {
         try {
             admin = Admin.create(LinkClients.admin(settings));
             remote = new RemoteTopics(admin, settings);
-            consumer = new KafkaConsumer<>(LinkClients.consumer(settings), watch, new CodecWatch());
+            Map<String, Object> config = LinkClients.consumer(settings);
+            bandwidth.limitFetches(config);
+            consumer = new KafkaConsumer<>(config, watch, new CodecWatch());
             built.observe(consumer);
-            responses = OversizedResponses.of(consumer);
+            responses = OversizedResponses.of(consumer, bandwidth::received);
         } catch (RuntimeException e) {
             throw explain(e);
         }
@@ -188,6 +195,11 @@ final class KafkaLinkTask implements LinkTask {
     }
 
     @Override
+    public void identifyByContent(Set<String> names, Copies copies) {
+        replaced.watch(names, copies);
+    }
+
+    @Override
     public void assign(List<Cursor> assigned) {
         Map<TopicPartition, Cursor> before = Map.copyOf(cursors);
         cursors.clear();
@@ -207,6 +219,7 @@ final class KafkaLinkTask implements LinkTask {
                 (partition, cursor) -> {
                     if (!cursor.equals(before.get(partition)) || isPastOversizedBatch(cursor)) {
                         oversized.remove(partition);
+                        replaced.doubt(List.of(partition));
                         consumer.resume(List.of(partition));
                         consumer.seek(partition, seekTarget(cursor));
                     }
@@ -253,30 +266,24 @@ final class KafkaLinkTask implements LinkTask {
     @Override
     public List<SourceRecord> poll() throws Exception {
         try {
-            List<SourceRecord> records = cursors.isEmpty() ? List.of() : fetch();
-            // Only after a metadata update can the consumer fetch another topic of the same name.
-            if (watch.updated.getAndSet(false)) {
-                Map<String, UUID> ids = remote.ids();
-                for (String name : topics.keySet()) {
-                    requireSameId(name, ids.get(name));
-                }
-            }
-            return records;
+            return cursors.isEmpty() ? List.of() : fetch();
         } catch (KafkaException | ExecutionException e) {
             throw explain(e);
         }
     }
 
-    private List<SourceRecord> fetch() throws ExecutionException, InterruptedException {
+    private List<SourceRecord> fetch() throws Exception {
         List<SourceRecord> records = new ArrayList<>();
         built.clear();
         trusted.clear();
         try {
-            pollInto(records);
+            if (!awaitBandwidth()) {
+                pollInto(records);
+            }
         } catch (LogTruncationException e) {
-            e.partitions().forEach(this::diverge);
+            stillRead(e.partitions()).forEach(this::diverge);
         } catch (OffsetOutOfRangeException e) {
-            for (TopicPartition partition : e.partitions()) {
+            for (TopicPartition partition : stillRead(e.partitions())) {
                 skipOrDiverge(partition);
             }
         } catch (TopicAuthorizationException e) {
@@ -288,6 +295,29 @@ final class KafkaLinkTask implements LinkTask {
             pauseOversizedPartition();
         }
         return records;
+    }
+
+    private List<TopicPartition> stillRead(Set<TopicPartition> partitions) {
+        return partitions.stream().filter(cursors::containsKey).toList();
+    }
+
+    /**
+     * Waits for a while and returns true if the bandwidth is used up. The consumer keeps polling
+     * meanwhile, because a response that has begun to arrive would otherwise time out.
+     */
+    private boolean awaitBandwidth() {
+        Duration pause = bandwidth.pause();
+        if (pause.isZero()) {
+            return false;
+        }
+        consumer.pause(cursors.keySet());
+        try {
+            consumer.poll(Collections.min(List.of(pause.plusMillis(1), WAIT)));
+        } finally {
+            consumer.resume(
+                    cursors.keySet().stream().filter(it -> !oversized.containsKey(it)).toList());
+        }
+        return true;
     }
 
     /**
@@ -332,7 +362,7 @@ final class KafkaLinkTask implements LinkTask {
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer());
         try {
-            OversizedResponses watched = OversizedResponses.of(probe);
+            OversizedResponses watched = OversizedResponses.of(probe, bandwidth::received);
             probe.assign(List.of(partition));
             probe.seek(partition, offset);
             int bytes = 0;
@@ -351,14 +381,38 @@ final class KafkaLinkTask implements LinkTask {
     }
 
     /** The consumer has moved past the gathered records, also if a later poll has failed. */
-    private void pollInto(List<SourceRecord> records) {
+    private void pollInto(List<SourceRecord> records) throws Exception {
         var polls = new GatheredPolls(Integer.MAX_VALUE);
+        replaced.beforePoll(cursors.keySet());
         try {
-            polls.gather(consumer, WAIT);
+            polls.gather(consumer, WAIT, () -> bandwidth.pause().isZero());
         } finally {
             ConsumerRecords<byte[], byte[]> polled = polls.result();
-            polled.nextOffsets()
-                    .forEach((from, next) -> collect(from, polled.records(from), next, records));
+            stopReplacedTopics(polled.nextOffsets().keySet());
+            for (TopicPartition from : stillRead(polled.nextOffsets().keySet())) {
+                collect(from, polled.records(from), polled.nextOffsets().get(from), records);
+            }
+        }
+    }
+
+    /** Keeps the records of a topic that was created again out of its predecessor's copy. */
+    private void stopReplacedTopics(Set<TopicPartition> polled) throws Exception {
+        Set<TopicPartition> compared = polled;
+        // Only after a metadata update can the consumer fetch a topic with another id.
+        if (watch.updated.getAndSet(false)) {
+            Map<String, UUID> ids = remote.ids();
+            for (String name : topics.keySet()) {
+                requireSameId(name, ids.get(name));
+            }
+            compared = cursors.keySet();
+            replaced.doubt(compared);
+        }
+        Set<String> names = replaced.find(compared, polled);
+        if (!names.isEmpty()) {
+            cursors.keySet().stream()
+                    .filter(it -> names.contains(it.topic()))
+                    .toList()
+                    .forEach(this::diverge);
         }
     }
 
@@ -460,7 +514,8 @@ final class KafkaLinkTask implements LinkTask {
         for (TopicPartition partition : diverged) {
             warnings.add(
                     ("partition %s is stopped, because the source has lost records that were"
-                                    + " copied. Delete the topic here to copy it again")
+                         + " copied, or has replaced the topic. Delete the topic here to copy it"
+                         + " again")
                             .formatted(partition));
         }
         missed.forEach(

@@ -15,6 +15,7 @@ import org.apache.kafka.common.network.Selector;
 
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.util.function.IntConsumer;
 
 /**
  * Notices the responses that exceed a consumer's {@link AnswerLimit}. Kafka's consumer only logs
@@ -23,21 +24,27 @@ import java.nio.ByteBuffer;
  */
 final class OversizedResponses implements MemoryPool {
     private final int maxBytes;
+    private final IntConsumer sizes;
     private int refusedBytes;
 
-    private OversizedResponses(int maxBytes) {
+    private OversizedResponses(int maxBytes, IntConsumer sizes) {
+        this.sizes = sizes;
         this.maxBytes = maxBytes;
     }
 
-    /** Observes a consumer of the classic group protocol that has not connected yet. */
-    static OversizedResponses of(KafkaConsumer<?, ?> consumer) {
+    /**
+     * Observes a consumer of the classic group protocol that has not connected yet.
+     *
+     * @param sizes receives the size of each accepted response when it begins to arrive
+     */
+    static OversizedResponses of(KafkaConsumer<?, ?> consumer, IntConsumer sizes) {
         Object client =
                 get(
                         field(INTERNALS + "ConsumerNetworkClient", "client"),
                         ConsumerFields.of(consumer, "client"));
         Object selector = get(field(NetworkClient.class.getName(), "selector"), client);
         Field limit = field(Selector.class.getName(), "maxReceiveSize");
-        var responses = new OversizedResponses((Integer) get(limit, selector));
+        var responses = new OversizedResponses((Integer) get(limit, selector), sizes);
         ConsumerFields.set(field(Selector.class.getName(), "memoryPool"), selector, responses);
         ConsumerFields.set(limit, selector, NetworkReceive.UNLIMITED);
         return responses;
@@ -57,6 +64,7 @@ final class OversizedResponses implements MemoryPool {
             throw new InvalidReceiveException(
                     "a response of " + sizeBytes + " bytes exceeds the limit of " + maxBytes);
         }
+        sizes.accept(sizeBytes);
         return ByteBuffer.allocate(sizeBytes);
     }
 

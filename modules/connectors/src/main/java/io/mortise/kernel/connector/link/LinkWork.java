@@ -18,11 +18,14 @@ import io.mortise.spi.connector.LinkTask;
 import io.mortise.spi.connector.LinkTask.Range;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 import io.mortise.spi.connector.LinkTask.Span;
+import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.TaskContext;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -200,10 +204,24 @@ final class LinkWork implements LinkTasks.Copy {
         thread.call(
                 () -> {
                     store().write(tombstones.refresh(pairs, resumed, store().all(), beforeMillis));
+                    task.identifyByContent(topicsWithoutId(), this::lastRecord);
                     task.assign(resumed.values().stream().map(LinkedLog::cursor).toList());
                     return true;
                 });
         thread.call(() -> promoted().refresh(remotes));
+    }
+
+    private Set<String> topicsWithoutId() {
+        return logs.values().stream()
+                .filter(it -> !it.hasSourceId())
+                .map(LinkedLog::topic)
+                .collect(Collectors.toSet());
+    }
+
+    private @Nullable SinkRecord lastRecord(String topic, int partition)
+            throws IOException, RetriableException {
+        return Objects.requireNonNull(logs.get(LinkCheckpoint.key(topic, partition)))
+                .lastRecord(context.plugin().scheduler());
     }
 
     /** Keeps the partitions of unavailable topics. A promoted topic has no lag. */

@@ -9,11 +9,15 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.LinkTask.Cursor;
+import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +74,26 @@ final class LinkedLog {
     /** Returns true if the source has records from an offset that the copy has deleted. */
     boolean hasDeletedFrom(long offset) {
         return Math.max(offset, partition.sourceStart()) < partition.logStartOffset();
+    }
+
+    /** Returns true if the source's topic had an id when this copy began. */
+    boolean hasSourceId() {
+        return !checkpoint.remoteId().equals(LinkCheckpoint.UNKNOWN_ID);
+    }
+
+    /** Returns the last record, which gaps may follow, or null if there is none. */
+    @Nullable SinkRecord lastRecord(Scheduler scheduler) throws IOException, RetriableException {
+        SinkRecord last = null;
+        long to = partition.highWatermark();
+        for (long width = 1; last == null && to > partition.logStartOffset(); width *= 4) {
+            long from = Math.max(to - width, partition.logStartOffset());
+            var records = new LocalRecords(partition, scheduler, from);
+            for (SinkRecord next = records.next(to); next != null; next = records.next(to)) {
+                last = next;
+            }
+            to = from;
+        }
+        return last;
     }
 
     Cursor cursor() {

@@ -8,9 +8,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -40,13 +42,30 @@ final class ReturnRights {
         var answers =
                 new TreeMap<>(admin.describeConsumerGroups(groups, options).describedGroups());
         for (var answer : answers.entrySet()) {
-            ConsumerGroupDescription group = RemoteGroups.described(answer.getValue());
-            if (group != null && lacks(group.authorizedOperations(), AclOperation.READ)) {
+            if (lacksRead(answer.getValue())) {
                 String name = answer.getKey();
                 missing.add(new MissingRight("", name, needs("Read on group '" + name + "'")));
             }
         }
         return missing;
+    }
+
+    private static boolean lacksRead(KafkaFuture<ConsumerGroupDescription> answer)
+            throws ExecutionException, InterruptedException {
+        try {
+            ConsumerGroupDescription group = RemoteGroups.described(answer);
+            return group != null && lacks(group.authorizedOperations(), AclOperation.READ);
+        } catch (ExecutionException e) {
+            if (!isTooOld(e)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Kafka before 2.3 cannot be asked for a user's rights. */
+    private static boolean isTooOld(ExecutionException failure) {
+        return failure.getCause() instanceof UnsupportedVersionException;
     }
 
     private static void addTopics(Admin admin, Set<String> topics, List<MissingRight> missing)
@@ -59,7 +78,9 @@ final class ReturnRights {
                 lacks = lacks(answer.getValue().get().authorizedOperations(), AclOperation.WRITE);
             } catch (ExecutionException e) {
                 lacks = e.getCause() instanceof AuthorizationException;
-                if (!lacks && !(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                if (!lacks
+                        && !isTooOld(e)
+                        && !(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                     throw e;
                 }
             }

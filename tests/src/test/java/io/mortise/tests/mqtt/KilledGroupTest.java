@@ -3,9 +3,12 @@
 package io.mortise.tests.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.protocol.mqtt.codec.Acknowledgement;
+import io.mortise.protocol.mqtt.codec.Disconnect;
 import io.mortise.protocol.mqtt.codec.PacketType;
+import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.tests.process.BrokerProcess;
@@ -138,6 +141,58 @@ class KilledGroupTest {
                 assertThat(((Acknowledgement) first.receive()).type()).isEqualTo(PacketType.PUBREL);
             }
         }
+    }
+
+    @Test
+    void waitingMessagesOfQos0SurviveACleanStopButNoCrash(@TempDir Path directory)
+            throws Exception {
+        try (BrokerProcess broker = new BrokerProcess(directory)) {
+            broker.start();
+            try (CodecClient member = CodecClient.connect(broker.mqttPort())) {
+                member.open("member", false);
+                member.subscribe(GROUP, 1);
+                disconnect(member);
+            }
+            sendAtQos0And1(broker, "stopped");
+            assertThat(broker.stop()).as(broker.log()).isZero();
+            broker.start();
+            assertThat(receiveUpToQos1(broker)).containsExactly("stopped 0", "stopped 1");
+
+            sendAtQos0And1(broker, "killed");
+            broker.kill();
+            broker.start();
+            assertThat(receiveUpToQos1(broker)).containsExactly("killed 1");
+        }
+    }
+
+    private static void sendAtQos0And1(BrokerProcess broker, String text) throws Exception {
+        try (CodecClient sender = CodecClient.connect(broker.mqttPort())) {
+            sender.open("sender", true);
+            sender.publish("factory/a", 0, 0, (text + " 0").getBytes(StandardCharsets.UTF_8));
+            sender.publish("factory/a", 1, 1, (text + " 1").getBytes(StandardCharsets.UTF_8));
+            sender.receive();
+        }
+    }
+
+    private static List<String> receiveUpToQos1(BrokerProcess broker) throws IOException {
+        List<String> texts = new ArrayList<>();
+        try (CodecClient member = CodecClient.connect(broker.mqttPort())) {
+            member.open("member", false);
+            Publish publish;
+            do {
+                publish = (Publish) member.receive();
+                texts.add(CodecClient.text(publish));
+            } while (publish.packetId() == 0);
+            member.acknowledge(PacketType.PUBACK, publish.packetId());
+            disconnect(member);
+        }
+        return texts;
+    }
+
+    /** Returns when the broker has closed the connection. */
+    private static void disconnect(CodecClient client) throws IOException {
+        client.send(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
+        assertThatThrownBy(client::receive).isInstanceOf(IOException.class);
     }
 
     private static void sendAtQos2(BrokerProcess broker, String text) throws IOException {

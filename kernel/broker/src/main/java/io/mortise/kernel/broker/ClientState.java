@@ -78,6 +78,7 @@ public final class ClientState {
                                 logged, transactions::producerId, heldLimits, metrics),
                         BrokerHeldMessages::close);
         this.services = logged.with(held);
+        CrashMark crashes = closings.add(new CrashMark(environment.metadata()), CrashMark::close);
         this.queues =
                 closings.add(
                         new QueueRegistry(services, metrics, node.options().config().eventLoops()),
@@ -92,6 +93,7 @@ public final class ClientState {
                                 index,
                                 new BrokerSessionMetadata(security, quotas)),
                         SessionRegistry::close);
+        queues.detectCrashesWith(crashes::set);
         sessions.setLostEpoch(RestoreMark.lastLoss(environment.metadata().image()).leaderEpoch());
     }
 

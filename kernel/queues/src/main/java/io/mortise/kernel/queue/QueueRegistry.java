@@ -55,6 +55,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -88,6 +89,8 @@ public final class QueueRegistry implements Queues, AutoCloseable {
 
     private final Map<String, NamedQueue> queues = new ConcurrentHashMap<>();
     private final SourcedQueues topicQueues;
+    private volatile BooleanSupplier crashMark = () -> false;
+    private volatile boolean followsCrash;
     private volatile boolean open;
     private @Nullable Registration tidying;
 
@@ -104,6 +107,19 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         this.topicQueues = new SourcedQueues(this, services.topics());
         this.counters = new QueueCounters(metrics, this::oldestSeconds);
         this.log = new StateLog<>(TopicNames.QUEUES, events, services, new StateCounters(metrics));
+    }
+
+    /**
+     * Sets the mark that durable queues store until a clean stop. It returns true if an earlier run
+     * has left it. Call this before {@link #start}.
+     */
+    public void detectCrashesWith(BooleanSupplier mark) {
+        crashMark = mark;
+    }
+
+    /** Returns true if any message from before this start may have been delivered. */
+    public boolean followsCrash() {
+        return followsCrash;
     }
 
     /** Returns the log that a passive node may follow before {@link #start}. */
@@ -143,6 +159,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
                         }
                     });
         }
+        followsCrash = !stored.isEmpty() && crashMark.getAsBoolean();
         log.onReload(shard -> {}, this::noteAgain);
         return resume(stored)
                 .thenCompose(_ -> noted(byQueue.keySet()))
@@ -254,6 +271,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
                                                 spec.tenant(),
                                                 log,
                                                 counters,
+                                                followsCrash,
                                                 queues::remove)));
         QueueReader reader = new QueueReader(key, spec, source, shared);
         return source == null ? new NamedQueue(reader) : new SourcedQueue(reader, source);
@@ -331,6 +349,9 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         if (!ledHere(spec.tenant(), name)) {
             reply.refuse(Reason.NOT_LEADER, "queue '" + spec.name() + "' belongs to another node");
             return reply.stage();
+        }
+        if (spec.durable()) {
+            var _ = crashMark.getAsBoolean();
         }
         boolean[] created = new boolean[1];
         NamedQueue queue =

@@ -53,15 +53,25 @@ final class GroupFrames {
         }
     }
 
-    /** Joins a group. */
-    record Join(long session, int member, AddressFilter filter, ShareStrategy strategy)
+    /**
+     * Joins a group.
+     *
+     * @param neverRepeats is written only if it is true
+     */
+    record Join(
+            long session,
+            int member,
+            AddressFilter filter,
+            ShareStrategy strategy,
+            boolean neverRepeats)
             implements SessionFrame {
         static Join read(ByteBuf in) {
             return new Join(
                     in.readLong(),
                     in.readInt(),
                     SessionWire.getFilter(in),
-                    ShareStrategy.valueOf(Wire.getText(in)));
+                    ShareStrategy.valueOf(Wire.getText(in)),
+                    in.isReadable() && in.readBoolean());
         }
 
         @Override
@@ -73,6 +83,9 @@ final class GroupFrames {
         public void write(ByteBuf out) {
             SessionWire.putFilter(out.writeLong(session).writeInt(member), filter);
             Wire.putText(out, strategy.name());
+            if (neverRepeats) {
+                out.writeBoolean(true);
+            }
         }
     }
 

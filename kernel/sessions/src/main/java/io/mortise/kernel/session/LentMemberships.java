@@ -30,8 +30,10 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -62,7 +64,7 @@ final class LentMemberships {
     }
 
     void join(Join request, Reply reply) {
-        var member = new Member(request.member(), request.filter(), request.strategy(), reply);
+        var member = new Member(request, reply);
         members.put(member.id, member);
         keep(member.filter);
         groups().join(member.filter, member);
@@ -91,7 +93,7 @@ final class LentMemberships {
 
     /**
      * Returns the unacknowledged messages to their groups, except those that the session has
-     * stored.
+     * stored, and those that it may have delivered and must not repeat.
      */
     void closeConsumers(List<RetainedPlace> takenOver) {
         for (Member member : List.copyOf(members.values())) {
@@ -101,6 +103,9 @@ final class LentMemberships {
                             requireNonNull(member.consumer).acknowledge(tag);
                         }
                     });
+            if (member.stream.isClosed() && !member.stream.isDraining()) {
+                member.atMostOnce.forEach(tag -> requireNonNull(member.consumer).acknowledge(tag));
+            }
             member.close();
         }
     }
@@ -113,11 +118,15 @@ final class LentMemberships {
         private final int id;
         private final AddressFilter filter;
         private final ShareStrategy strategy;
+        private final boolean neverRepeats;
         private final Reply joining;
         private final NodeStream stream = borrower.stream();
 
         /** The unsettled messages of QoS 2, by tag. */
         private final Map<Long, RetainedPlace> exactlyOnce = new HashMap<>();
+
+        /** The tags of the unsettled messages that must not be delivered twice. */
+        private final Set<Long> atMostOnce = new HashSet<>();
 
         /** The smallest size that the client is known to refuse. */
         private volatile long sizeLimit = Long.MAX_VALUE;
@@ -128,10 +137,11 @@ final class LentMemberships {
         private boolean cancelled;
         private boolean awaitsStream;
 
-        Member(int id, AddressFilter filter, ShareStrategy strategy, Reply joining) {
-            this.id = id;
-            this.filter = filter;
-            this.strategy = strategy;
+        Member(Join request, Reply joining) {
+            this.id = request.member();
+            this.filter = request.filter();
+            this.strategy = request.strategy();
+            this.neverRepeats = request.neverRepeats();
             this.joining = joining;
         }
 
@@ -139,10 +149,12 @@ final class LentMemberships {
             switch (command) {
                 case ACKNOWLEDGE -> {
                     exactlyOnce.remove(value);
+                    atMostOnce.remove(value);
                     from.acknowledge(value);
                 }
                 case RELEASE -> {
                     exactlyOnce.remove(value);
+                    atMostOnce.remove(value);
                     from.release(value);
                 }
                 case AWAIT_SETTLED -> {
@@ -196,6 +208,11 @@ final class LentMemberships {
         }
 
         @Override
+        public boolean neverRepeats() {
+            return neverRepeats;
+        }
+
+        @Override
         public void consumer(GroupConsumer created) {
             consumer = created;
             if (cancelled) {
@@ -235,7 +252,9 @@ final class LentMemberships {
             if (stream.isDraining()) { // The acknowledgement might arrive after the stop.
                 return false;
             }
-            if (record.publishedQos() == 2) {
+            if (takesAtMostOnce(record)) {
+                atMostOnce.add(tag);
+            } else if (record.publishedQos() == 2) {
                 exactlyOnce.put(tag, RetainedPlace.ofGroup(filter, partition, record.offset()));
             }
             RecordCopy copy = record.copy();

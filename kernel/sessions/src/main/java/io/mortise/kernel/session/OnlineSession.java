@@ -294,6 +294,7 @@ final class OnlineSession
     @Override
     public void neverStoreTwice() {
         publisher.neverStoreTwice();
+        shared.neverRepeat();
     }
 
     @Override

@@ -62,7 +62,12 @@ final class RemoteGroups implements SessionGroups {
         memberships.put(membership.id, membership);
         filters.add(filter);
         requests.call(
-                new Join(requests.session(), membership.id, filter, member.strategy()),
+                new Join(
+                        requests.session(),
+                        membership.id,
+                        filter,
+                        member.strategy(),
+                        member.neverRepeats()),
                 (_, refusal) -> {
                     membership.joined = true;
                     if (refusal != null) {

@@ -36,7 +36,8 @@ final class SessionCounters {
         droppedQos0 =
                 metrics.counter(
                         "mortise_session_qos0_dropped_messages_total",
-                        "QoS 0 messages dropped because their subscriber was too far behind");
+                        "QoS 0 messages dropped because their subscriber was too far behind, or may"
+                                + " have had them before a crash");
         overtaken =
                 metrics.counter(
                         "mortise_session_overtaken_offsets_total",

@@ -41,6 +41,14 @@ interface SessionGroups {
 
         ShareStrategy strategy();
 
+        /** Returns true if the session's protocol repeats no message, whatever its QoS. */
+        boolean neverRepeats();
+
+        /** Returns true if the message is dropped when it may have been delivered already. */
+        default boolean takesAtMostOnce(RecordView record) {
+            return neverRepeats() || record.publishedQos() == 0;
+        }
+
         /** Called with the session's consumer of the group. Messages may arrive immediately. */
         void consumer(GroupConsumer consumer);
 

@@ -183,6 +183,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         queues,
                         services,
                         members,
+                        counters.droppedQos0,
                         () -> log.readable() && borrowers.knowsAllHolders());
         contexts.onUnstored(
                 (tenant, single) -> {

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.message.RecordView;
@@ -18,11 +20,15 @@ import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Sessions.GroupProgress;
 import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.mortise.spi.plugin.Metrics.Counter;
 import io.mortise.spi.queue.ConsumerSpec;
+import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSpec;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
@@ -50,6 +56,7 @@ final class SharedGroups implements SessionGroups {
     private final GroupMembers members;
     private final BooleanSupplier known;
     private final UnstoredShares unstored;
+    private final Counter dropped;
 
     /** The number of each group's members on broker nodes. They may be without a consumer. */
     private final Map<String, Integer> lentMembers = new ConcurrentHashMap<>();
@@ -64,10 +71,12 @@ final class SharedGroups implements SessionGroups {
             QueueRegistry queues,
             DeliveryServices services,
             GroupMembers members,
+            Counter dropped,
             BooleanSupplier known) {
         this.queues = queues;
         this.services = services;
         this.members = members;
+        this.dropped = dropped;
         this.known = known;
         this.unstored = new UnstoredShares(services.clock());
     }
@@ -129,13 +138,24 @@ final class SharedGroups implements SessionGroups {
                         single -> turn.execute(() -> member.deliverUnstored(single))));
     }
 
-    private record MemberListener(Joining member) implements QueueListener {
+    private final class MemberListener implements QueueListener {
+        private final Joining member;
+        private @Nullable QueueConsumer consumer;
+
+        MemberListener(Joining member) {
+            this.member = member;
+        }
+
         @Override
         public boolean deliver(QueueDelivery delivery) {
-            return member.deliver(
-                    (RecordView) delivery.stored(),
-                    NamedQueue.partitionOf(delivery),
-                    delivery.tag());
+            var record = (RecordView) delivery.stored();
+            boolean recovered = delivery.redelivered() && delivery.returns() == 0;
+            if (recovered && queues.followsCrash() && member.takesAtMostOnce(record)) {
+                requireNonNull(consumer).acknowledge(delivery.tag());
+                dropped.add(1);
+                return true;
+            }
+            return member.deliver(record, NamedQueue.partitionOf(delivery), delivery.tag());
         }
 
         @Override
@@ -175,14 +195,15 @@ final class SharedGroups implements SessionGroups {
     private void join(AddressFilter filter, Joining joining, NamedQueue queue) {
         Executor loop = joining.request().loop();
         ConsumerSpec spec = new ConsumerSpec(loop, joining.request().receiveMaximum(), 0, true);
-        joining.consumer(
-                new GroupConsumer.Local(
-                        queue.consume(
-                                spec,
-                                new MemberListener(joining),
-                                joining.acceptance(),
-                                joining.strategy(),
-                                joining.request().clientId())));
+        var listener = new MemberListener(joining);
+        listener.consumer =
+                queue.consume(
+                        spec,
+                        listener,
+                        joining.acceptance(),
+                        joining.strategy(),
+                        joining.request().clientId());
+        joining.consumer(new GroupConsumer.Local(listener.consumer));
         queue.addFilter(filter.within(), loop)
                 .whenComplete(
                         (done, failed) -> {

@@ -39,6 +39,7 @@ final class SharedSubscriptions {
     private final InFlight inFlight;
     private final SharedExactlyOnce exactlyOnce;
     private ShareStrategies strategies = ShareStrategies.DEFAULT;
+    private boolean neverRepeats;
     private List<Member> members = List.of();
 
     /** Memberships that have ended but may still have unacknowledged messages. */
@@ -66,6 +67,11 @@ final class SharedSubscriptions {
 
     void useStrategies(ShareStrategies configured) {
         strategies = configured;
+    }
+
+    /** See {@link SessionGroups.Joining#neverRepeats}. */
+    void neverRepeat() {
+        neverRepeats = true;
     }
 
     /** See {@link SharedExactlyOnce#isTransferring}. */
@@ -271,6 +277,11 @@ final class SharedSubscriptions {
         @Override
         public ShareStrategy strategy() {
             return strategies.of(subscription.filter());
+        }
+
+        @Override
+        public boolean neverRepeats() {
+            return neverRepeats;
         }
 
         @Override

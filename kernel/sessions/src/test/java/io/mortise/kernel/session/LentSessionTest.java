@@ -263,6 +263,28 @@ class LentSessionTest {
         assertThat(later.got).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"0,false,1", "1,true,1", "1,false,2"})
+    void aLostAcknowledgementRepeatsOnlyWhatIsPromisedAtLeastOnce(
+            int qos, boolean neverRepeats, int deliveries) {
+        topic("jobs");
+        Client worker = world.connected("worker");
+        if (neverRepeats) {
+            worker.session().neverStoreTwice();
+        }
+        worker.subscribe("$share/g/jobs/#", 0);
+        Client sender = world.connectedDirectly("sender");
+        world.run(50);
+        node.link().up.hold();
+        sender.publish("jobs/a", "job", qos);
+        world.run(50);
+
+        node.reconnect();
+        world.run(500);
+
+        assertThat(worker.payloads()).hasSize(deliveries).containsOnly("job");
+    }
+
     @Test
     void aRepeatedSubscriptionKeepsTheOrderOfValuesAtAFailover() {
         topic("t");

@@ -74,6 +74,7 @@ public final class QueueExecutor {
     private final DropLog drops;
     private final Consumer<String> freed;
     private final long startMillis;
+    private final boolean followsCrash;
 
     /** A cache of recent idle-partition lists, keyed by a part of their hash code. */
     private final Map<Integer, List<IdlePartition>> rests = new HashMap<>();
@@ -83,6 +84,7 @@ public final class QueueExecutor {
     /**
      * Creates the executor and its feeds and timers.
      *
+     * @param followsCrash true if the last run may not have stored which messages it delivered
      * @param freed called with the key of a deleted queue, whose name can be reused
      */
     public QueueExecutor(
@@ -90,6 +92,7 @@ public final class QueueExecutor {
             TenantId tenant,
             StateLog<QueueRecord> log,
             QueueCounters counters,
+            boolean followsCrash,
             Consumer<String> freed) {
         this.services = services;
         this.tenant = tenant;
@@ -97,6 +100,7 @@ public final class QueueExecutor {
         this.counters = counters;
         this.drops = new DropLog(tenant, this::later);
         this.freed = freed;
+        this.followsCrash = followsCrash;
         this.startMillis = services.clock().wallMillis();
         this.turn =
                 new LoopTurn(new SerialExecutor(services.scheduler()::execute), services.buffers());
@@ -112,6 +116,10 @@ public final class QueueExecutor {
 
     public DeliveryServices services() {
         return services;
+    }
+
+    public boolean followsCrash() {
+        return followsCrash;
     }
 
     /** Returns the wall-clock time at which this executor was created. */

@@ -17,7 +17,7 @@ public final class InFlightMessages {
     private Map<Long, Integer> returns;
 
     /** Messages below this offset may have been delivered before the broker started. */
-    private final long handedBefore;
+    private long handedBefore;
 
     private long handed;
 
@@ -34,6 +34,12 @@ public final class InFlightMessages {
         this.handedBefore = handedBefore;
         this.handed = handedBefore;
         this.returns = returns;
+    }
+
+    /** Records that all messages below an offset may have been delivered before this start. */
+    public void mayHaveHanded(long end) {
+        handedBefore = Math.max(handedBefore, end);
+        handed = Math.max(handed, end);
     }
 
     public Offsets inFlight() {
@@ -112,6 +118,7 @@ public final class InFlightMessages {
     /** Drops the delivery history at or after {@code end} when the log is truncated. */
     public void cut(long end) {
         handed = Math.min(handed, end);
+        handedBefore = Math.min(handedBefore, end);
         if (givenBack != null) {
             givenBack.remove(end, Long.MAX_VALUE);
         }

@@ -233,6 +233,9 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
             known.progress().follow(feed, known.resumeAt(feed.partition()));
             known.progress().skipUnwanted();
         }
+        if (state.executor().followsCrash()) {
+            known.active().inFlight().mayHaveHanded(ReadPosition.end(feed.partition()));
+        }
         follows(feed);
         dispatchIfPending(known);
     }

@@ -217,7 +217,8 @@ public final class GroupChanges {
 
     /** See {@link ConsumerGroupChanges#createGroup}. Starts the tenant's coordinator. */
     public CompletionStage<Void> create(TenantId tenant, String name, List<Position> positions) {
-        return started(tenant)
+        return coordinators
+                .start(tenant)
                 .thenCompose(
                         groups ->
                                 fetchOffsets(groups, name)
@@ -227,23 +228,7 @@ public final class GroupChanges {
 
     /** See {@link ConsumerGroupHolds#holdCommits}. Starts the tenant's coordinator. */
     public CompletionStage<Registration> holdCommits(TenantId tenant, String name) {
-        return started(tenant).thenCompose(groups -> groups.holdCommits(name));
-    }
-
-    private CompletionStage<Groups> started(TenantId tenant) {
-        var _ = coordinators.find(tenant);
-        return coordinators
-                .startEnded(tenant)
-                .thenApply(
-                        _ -> {
-                            Groups groups = coordinators.running(tenant);
-                            if (groups == null) {
-                                throw new RefusedException(
-                                        Reason.NOT_READY,
-                                        "the group coordinator is starting; try again");
-                            }
-                            return groups;
-                        });
+        return coordinators.start(tenant).thenCompose(groups -> groups.holdCommits(name));
     }
 
     /** The caller cannot have seen a group while the coordinator was loading. */

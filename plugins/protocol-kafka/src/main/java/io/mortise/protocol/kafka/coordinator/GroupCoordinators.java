@@ -85,7 +85,7 @@ public final class GroupCoordinators implements AutoCloseable {
             return groups.groups();
         }
         if (!closed && starting.putIfAbsent(tenant, new CompletableFuture<>()) == null) {
-            context.scheduler().execute(() -> start(tenant));
+            context.scheduler().execute(() -> open(tenant));
             context.scheduler().execute(LogPartitionWriter::loadMetrics); // On another core.
         }
         return null;
@@ -104,24 +104,27 @@ public final class GroupCoordinators implements AutoCloseable {
         return context.broker().topics().find(tenant, OFFSETS_TOPIC) == null ? null : find(tenant);
     }
 
-    /**
-     * Like {@link #running}, but waits up to ten seconds until the groups are loaded. The stage
-     * fails with {@code NOT_READY} if they are not.
-     */
+    /** Like {@link #start}, but returns null for a tenant that has never had groups. */
     CompletionStage<@Nullable Groups> whenLoaded(TenantId tenant) {
-        var result = new CompletableFuture<@Nullable Groups>();
-        if (context.broker().topics().find(tenant, OFFSETS_TOPIC) == null) {
-            result.complete(null);
-        } else {
-            find(tenant);
-            pollLoaded(tenant, result, MAX_LOAD_POLLS);
-        }
+        return context.broker().topics().find(tenant, OFFSETS_TOPIC) == null
+                ? CompletableFuture.completedFuture(null)
+                : start(tenant).<@Nullable Groups>thenApply(groups -> groups);
+    }
+
+    /**
+     * Starts the tenant's coordinator if necessary, and waits up to ten seconds until its groups
+     * are loaded. The stage fails with {@code NOT_READY} if they are not.
+     */
+    CompletionStage<Groups> start(TenantId tenant) {
+        var result = new CompletableFuture<Groups>();
+        find(tenant);
+        pollLoaded(tenant, result, MAX_LOAD_POLLS);
         return result;
     }
 
     @SuppressWarnings("UndefinedEquals") // awaitingLoad compares futures by identity.
     private synchronized void pollLoaded(
-            TenantId tenant, CompletableFuture<@Nullable Groups> result, int polls) {
+            TenantId tenant, CompletableFuture<Groups> result, int polls) {
         awaitingLoad.remove(result);
         TenantGroups groups = started.get(tenant);
         if (groups != null && groups.loaded()) {
@@ -140,7 +143,7 @@ public final class GroupCoordinators implements AutoCloseable {
                 Reason.NOT_READY, "Kafka's consumer groups are not loaded yet; try again");
     }
 
-    private void start(TenantId tenant) {
+    private void open(TenantId tenant) {
         TenantGroups groups = null;
         try {
             groups = new TenantGroups(context, offsetsTopic(tenant), settings);
@@ -157,12 +160,13 @@ public final class GroupCoordinators implements AutoCloseable {
 
     private synchronized void finish(TenantId tenant, @Nullable TenantGroups groups) {
         CompletableFuture<Void> start = requireNonNull(starting.remove(tenant));
-        completeWhenLoaded(start, closed ? null : groups, MAX_LOAD_POLLS);
         if (groups != null && closed) {
             groups.close();
         } else if (groups != null) {
             started.put(tenant, groups);
         }
+        // Last, because a dependent stage that finds no coordinator would start a second one.
+        completeWhenLoaded(start, closed ? null : groups, MAX_LOAD_POLLS);
     }
 
     private void completeWhenLoaded(

@@ -60,10 +60,7 @@ public final class StartOffsets {
         this.clock = clock;
     }
 
-    /**
-     * Notes that a client was told that a group has no offset in a partition. Called on its event
-     * loop.
-     */
+    /** Records an OffsetFetch that found no committed offset. Called on the client's event loop. */
     public synchronized void notCommitted(Request<?> request, String group, Listed partition) {
         Client client = Client.of(request);
         if (group.length() > MAX_NAME_LENGTH || client.clientId().length() > MAX_NAME_LENGTH) {

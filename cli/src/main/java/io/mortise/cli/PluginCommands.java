@@ -65,7 +65,7 @@ final class PluginCommands {
                 .valueStream()
                 .anyMatch(it -> BrokerCommand.text(it, "state").equals("FAILED"))) {
             throw CommandFailure.refused(
-                    "plugin '%s' is installed and runs on the active node, but has failed on another node: %s"
+                    "plugin '%s' is installed and runs on the active node, but has failed on another node: %s%nCorrect the cause. Then restart that node, or run 'plugin stop' and 'plugin start'"
                             .formatted(BrokerCommand.text(plugin, "id"), otherNodes(plugin)));
         }
         print(command, plugin, "active");

@@ -543,7 +543,7 @@ class BrokerNodesTest {
         assertThatThrownBy(() -> cluster.startBrokerNode(14, "nodeId: 3"))
                 .hasMessageContaining("gets its id from the cluster");
         assertThatThrownBy(() -> EmbeddedCluster.builder(cluster.data(14)).config("roles: [meta]"))
-                .hasMessageContaining("[broker] or [journal]");
+                .hasMessageContaining("[broker], [journal] or [standby]");
         assertThatThrownBy(
                         () ->
                                 EmbeddedCluster.builder(cluster.data(14))

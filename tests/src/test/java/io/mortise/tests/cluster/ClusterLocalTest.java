@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -88,19 +88,20 @@ class ClusterLocalTest {
     }
 
     /** Returns the first line that a server sends, once it listens. */
-    private static String awaitGreeting(int port) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                socket.setSoTimeout((int) TIMEOUT.toMillis());
-                return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
-                        .readLine();
-            } catch (ConnectException refused) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw refused;
-                }
-                Thread.sleep(100);
-            }
+    private static String awaitGreeting(int port) throws IOException {
+        Await.until("port " + port + " to accept connections", () -> isListening(port));
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
+                    .readLine();
+        }
+    }
+
+    private static boolean isListening(int port) {
+        try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return true;
+        } catch (IOException refused) {
+            return false;
         }
     }
 }

@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.cluster;
 
-import io.mortise.kernel.cluster.ClusterStatus.NodeStatus;
 import io.mortise.kernel.cluster.group.GroupStatus;
 import io.mortise.kernel.cluster.group.LogLostException;
 import io.mortise.kernel.cluster.member.DirectoryContents;
@@ -31,12 +30,9 @@ import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.MetadataImage;
-import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.partition.LogHost;
-import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
-import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -44,9 +40,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.admin.Administration.Alarm;
 import io.mortise.spi.admin.Administration.Request;
 import io.mortise.spi.admin.Administration.Response;
-import io.mortise.spi.broker.Broker.Node;
 import io.mortise.spi.broker.Broker.ReplicaSet;
-import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.broker.NodeResources;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Clock;
@@ -57,12 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -94,18 +84,13 @@ public final class ClusterNode implements AutoCloseable {
     private final NodeRegistry registry;
     private final BrokerLeases brokers;
     private final JournalGroups groups;
-    private final ClusterView view;
-    private final StandbyView standbyView = new StandbyView();
-    private final ClusterMetrics metrics;
+    private final CurrentStatus current;
     private final ReplicaMonitor monitor;
     private final KnownMembers known;
     private final ReplicaFaults faults;
     private final boolean ofSingleNode;
     private final Registration followingRoster;
     private final AdminForwarding forwarding = new AdminForwarding();
-    private volatile List<Alarm> alarms = List.of();
-    private volatile ClusterStatus status;
-    private volatile ReplicaSet replicas;
     private volatile boolean hasSeenLeader;
     private volatile @Nullable NodeResources resources;
     private volatile @Nullable Members members;
@@ -183,23 +168,7 @@ public final class ClusterNode implements AutoCloseable {
         this.groups = new JournalGroups(replicator.metadata());
         this.followingRoster =
                 ClusterDefinitions.onRoster(replicator.metadata(), this::rosterStored);
-        this.view = new ClusterView(() -> known.roster().members(), nodeId);
-        this.status =
-                new ClusterStatus(
-                        -1,
-                        0,
-                        0,
-                        -1,
-                        featureLevel().number(),
-                        0,
-                        List.of(),
-                        List.of(),
-                        List.of("this node is opening its logs"));
-        this.replicas =
-                new ReplicaSet(
-                        known.roster().members().stream().map(Member::nodeId).toList(),
-                        List.of(nodeId));
-        this.metrics = new ClusterMetrics(meters, nodeId, replicator, status);
+        this.current = new CurrentStatus(nodeId, known, replicator, meters);
     }
 
     private void rosterStored(Roster roster) {
@@ -252,17 +221,13 @@ public final class ClusterNode implements AutoCloseable {
 
     /** Returns this node's view of the cluster, which is at most a fraction of a second old. */
     public ClusterStatus status() {
-        return status;
+        return current.status();
     }
 
     /** See {@link Members#awaitsFounder}. */
     public boolean awaitsFounder() {
         Members connected = members;
         return connected != null && connected.awaitsFounder();
-    }
-
-    private FeatureLevel featureLevel() {
-        return replicator.metadata().featureLevel();
     }
 
     /**
@@ -308,39 +273,12 @@ public final class ClusterNode implements AutoCloseable {
 
     /** Returns the nodes that store the partitions, as the active node sees them. */
     public ReplicaSet replicas() {
-        return replicas;
-    }
-
-    /** Returns the other nodes whose client addresses are known, whether or not they run. */
-    public List<Node> otherNodes() {
-        List<Node> nodes = new ArrayList<>();
-        for (Member peer : known.roster().members()) {
-            NodeRegistry.Entry entry = registry.find(peer.nodeId());
-            if (peer.nodeId() != nodeId && entry != null) {
-                nodes.add(new Node(peer.nodeId(), entry.endpoints()));
-            }
-        }
-        return nodes;
-    }
-
-    /** Returns the Raft group as the quorum that stores the metadata. */
-    public MetadataQuorum quorum() {
-        ClusterStatus now = status;
-        return new MetadataQuorum(
-                now.active(),
-                now.term(),
-                now.members().stream()
-                        .map(
-                                it ->
-                                        new MetadataQuorum.Voter(
-                                                it.id(),
-                                                it.commitIndex() < 0 ? -1 : it.commitIndex() + 1))
-                        .toList());
+        return current.replicas();
     }
 
     /** Returns the cluster's conditions that an operator must correct, as this node sees them. */
     public List<Alarm> alarms() {
-        return alarms;
+        return current.alarms();
     }
 
     /**
@@ -373,43 +311,11 @@ public final class ClusterNode implements AutoCloseable {
         return Objects.requireNonNull(members).link();
     }
 
-    /** Returns each other voter's {@link NodeInventory#remoteEpoch}, by node id. */
-    public Map<Integer, Long> remoteEpochs() {
-        Map<Integer, Long> epochs = new TreeMap<>();
-        for (PeerStatus peer : otherVoters()) {
-            NodeReport report = peer.report();
-            epochs.put(peer.nodeId(), report == null ? 0 : report.inventory().remoteEpoch());
-        }
-        return epochs;
+    public PeerInventories inventories() {
+        return new PeerInventories(this, registry);
     }
 
-    /**
-     * Refuses to create data that another member could not serve.
-     *
-     * @param use the refused request, such as "a connector cannot be created"
-     */
-    public void requireFeature(String feature, String use) {
-        String absence = absence(feature);
-        if (absence != null) {
-            throw new RefusedException(Reason.INVALID_CONFIG, use + ", because " + absence);
-        }
-    }
-
-    /** Names another node that lacked a feature when it last ran, or returns null. */
-    public @Nullable String absence(String feature) {
-        for (PeerStatus peer : peersAndStandbys()) {
-            NodeReport report = peer.report();
-            if (report != null
-                    ? report.inventory().lacks(feature)
-                    : registry.lacks(peer.nodeId(), feature)) {
-                return "node %d lacks the feature '%s'. Assemble that node with it (mortise assemble NEW --like OLD --with %2$s)"
-                        .formatted(peer.nodeId(), feature);
-            }
-        }
-        return null;
-    }
-
-    private List<PeerStatus> otherVoters() {
+    List<PeerStatus> otherVoters() {
         return peers().stream().filter(it -> known.roster().hasVoter(it.nodeId())).toList();
     }
 
@@ -531,7 +437,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private boolean isPromotable() {
-        StandbyStatus own = status.standby(nodeId);
+        StandbyStatus own = status().standby(nodeId);
         return own != null && own.obstacle() == null;
     }
 
@@ -610,30 +516,6 @@ public final class ClusterNode implements AutoCloseable {
                 known.isStandby() ? self.ofStandby().get() : null);
     }
 
-    /**
-     * Returns those of this node's engines that a topic may use. Every voter must run them or be
-     * going to fetch them, and they must either force their data or store none.
-     */
-    public Map<String, Set<Durability>> sharedEngines(Map<String, Set<Durability>> local) {
-        Map<String, Set<Durability>> shared = new TreeMap<>(local);
-        shared.values().removeIf(it -> it.contains(Durability.OS) && !it.contains(Durability.DISK));
-        List<String> installed =
-                replicator.metadata().image().plugins().values().stream()
-                        .filter(
-                                it ->
-                                        it.kind().equals(PluginKind.STORAGE.text())
-                                                && !it.hash().isEmpty())
-                        .map(PluginEntry::id)
-                        .toList();
-        for (PeerStatus peer : otherVoters()) {
-            NodeReport report = peer.report();
-            if (report != null && (peer.reachable() || report.plugins().containsAll(installed))) {
-                shared.keySet().retainAll(report.engines());
-            }
-        }
-        return shared;
-    }
-
     private void watch(LogHost logs, NodeDescription self) {
         long askedMillis = clock.wallMillis();
         NodeReport own = report(logs, self);
@@ -645,52 +527,20 @@ public final class ClusterNode implements AutoCloseable {
             reopenAsNewNode(lostLog);
         }
         String loopback = link().loopbackWarning();
-        view.warnUntilInSync(
-                loopback != null ? loopback : Objects.requireNonNull(members).waitingFor());
-        ClusterStatus before = status;
-        ClusterStatus ofMembers =
-                view.update(
-                        group(),
-                        replicator.checkpointIndex(),
-                        featureLevel().number(),
-                        own,
-                        others,
-                        clock.nanoTime());
         ClusterStatus now =
-                standbyView.addTo(
-                        ofMembers,
-                        known.roster(),
-                        replicator.status(),
+                current.update(
+                        group(),
                         new PeerStatus(nodeId, true, own, askedMillis, 0, null),
-                        others);
-        status = now;
-        metrics.update(now);
-        alarms = Stream.concat(view.alarms().stream(), standbyView.alarms().stream()).toList();
-        replicas =
-                new ReplicaSet(
-                        now.members().stream().map(NodeStatus::id).toList(),
-                        now.members().stream()
-                                .filter(it -> it.inSync() || it.id() == nodeId)
-                                .map(NodeStatus::id)
-                                .toList());
-        if (now.active() != before.active() && now.active() >= 0 && now.active() != nodeId) {
-            LOG.info(
-                    "Node {} is {}; node {} is active in term {}",
-                    nodeId,
-                    known.isStandby() ? "a standby" : "passive",
-                    now.active(),
-                    now.term());
-        }
-        view.differences().stream()
-                .filter(it -> !before.warnings().contains(it))
-                .forEach(it -> LOG.warn("The configuration of {}", it));
+                        others,
+                        loopback != null ? loopback : Objects.requireNonNull(members).waitingFor(),
+                        clock.nanoTime());
         if (replicator.role() == Role.ACTIVE) {
             controller().check(now, own);
             replicator.preferSuccessors(now.warmNodes());
             registry.update(nodeId, own);
             peers.forEach(this::register);
         }
-        monitor.check(logs, own, otherVoters(), replicas.inSync());
+        monitor.check(logs, own, otherVoters(), replicas().inSync());
         switches().check(storedRoster);
         for (PeerStatus peer : others) {
             link().relayed().observe(peer.nodeId(), peer.reachable(), ReplicaMonitor.CHECK_NANOS);

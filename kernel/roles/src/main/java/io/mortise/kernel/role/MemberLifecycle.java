@@ -202,7 +202,7 @@ final class MemberLifecycle extends BrokerLifecycle implements ActiveRole {
             this.node =
                     storage.openTopics(
                             ClusterDefinitions.topics(metadata.image(), config.topics()),
-                            () -> cluster.sharedEngines(storage.logs().engines()),
+                            () -> cluster.inventories().sharedEngines(storage.logs().engines()),
                             () -> Math.max(2, cluster.size()));
             closings.push(ClusterDefinitions.onTopics(metadata, node.topics()::usePolicy));
             closings.push(cluster); // leaves the group before the logs are closed

@@ -3,6 +3,7 @@
 package io.mortise.kernel.role;
 
 import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.ClusterStatus;
 import io.mortise.kernel.cluster.MemberStorage;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.UsersFile;
@@ -24,7 +25,7 @@ import java.util.Objects;
 record MemberPeers(ClusterNode cluster) implements ClusterPeers {
     @Override
     public List<Node> otherNodes() {
-        return cluster.otherNodes();
+        return cluster.inventories().otherNodes();
     }
 
     @Override
@@ -47,17 +48,27 @@ record MemberPeers(ClusterNode cluster) implements ClusterPeers {
 
     @Override
     public MetadataQuorum quorum() {
-        return cluster.quorum();
+        ClusterStatus now = cluster.status();
+        return new MetadataQuorum(
+                now.active(),
+                now.term(),
+                now.members().stream()
+                        .map(
+                                it ->
+                                        new MetadataQuorum.Voter(
+                                                it.id(),
+                                                it.commitIndex() < 0 ? -1 : it.commitIndex() + 1))
+                        .toList());
     }
 
     @Override
     public @Nullable String absence(String feature) {
-        return cluster.absence(feature);
+        return cluster.inventories().absence(feature);
     }
 
     @Override
     public void requireFeature(String feature, String use) {
-        cluster.requireFeature(feature, use);
+        cluster.inventories().requireFeature(feature, use);
     }
 
     @Override
@@ -72,7 +83,7 @@ record MemberPeers(ClusterNode cluster) implements ClusterPeers {
 
     @Override
     public Map<Integer, Long> remoteEpochs() {
-        return cluster.remoteEpochs();
+        return cluster.inventories().remoteEpochs();
     }
 
     @Override

@@ -88,7 +88,7 @@ final class MemberRoutes {
     private static Object describe(
             String clusterId, Node self, MetadataImage image, ClusterNode member) {
         List<Node> nodes =
-                Stream.concat(Stream.of(self), member.otherNodes().stream())
+                Stream.concat(Stream.of(self), member.inventories().otherNodes().stream())
                         .sorted(Comparator.comparingInt(Node::id))
                         .toList();
         Map<String, Object> row =

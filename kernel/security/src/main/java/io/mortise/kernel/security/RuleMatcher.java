@@ -56,7 +56,7 @@ final class RuleMatcher {
         boolean finds(Principal user, @Nullable Client client, String name) {
             java.util.regex.Pattern wanted =
                     personal || (client != null && text.contains(AccessRule.CLIENT_ID))
-                            ? AccessRule.regex(
+                            ? PersonalRegexes.of(
                                     text,
                                     client == null ? AccessRule.CLIENT_ID : client.id(),
                                     user.name())

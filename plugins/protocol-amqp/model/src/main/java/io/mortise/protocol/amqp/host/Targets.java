@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -73,8 +74,8 @@ public record Targets(
     private static final Header COPY = new Header(HeaderNames.COPY, new byte[0]);
 
     /**
-     * Routes a message. One append serves all queues that read the exchange's address, and every
-     * other queue gets its own append.
+     * Routes a message. One append serves all queues that read the exchange's address, and so does
+     * one for each exchange behind it. Every other queue gets its own append.
      */
     public static Targets find(
             VirtualHost host, Exchange exchange, RoutingKeys keys, BasicProperties properties) {
@@ -93,11 +94,14 @@ public record Targets(
                         || (delays
                                 && route.queues().isEmpty()
                                 && exchange.matching() != ExchangeType.HEADERS);
+        Set<String> unserved = new LinkedHashSet<>();
         for (String name : route.queues()) {
             if (shared != null && host.reads(name, route)) {
                 isRead = true;
+            } else if (route.delayed().contains(name)) {
+                delayed.add(host.addressOf(name));
             } else {
-                (route.delayed().contains(name) ? delayed : addresses).add(host.addressOf(name));
+                unserved.add(name);
             }
             DeclaredQueue queue = host.queue(name);
             toOlderQuorum |= queue != null && queue.isQuorum() && !queue.hasDefaultPriority();
@@ -108,6 +112,16 @@ public record Targets(
                 mortal.add(name);
             }
         }
+        for (Route.Shared behind : route.behind()) {
+            List<String> readers = behind.queues().stream().filter(host::reads).toList();
+            Address address = Addresses.of(behind.exchange(), key);
+            // A reader that another append serves would get the message twice.
+            if (address != null && readers.size() > 1 && unserved.containsAll(readers)) {
+                readers.forEach(unserved::remove);
+                addresses.add(address);
+            }
+        }
+        unserved.forEach(name -> addresses.add(host.addressOf(name)));
         boolean copiesOfTopic =
                 route.viaAmqTopic()
                         && !(addresses.isEmpty()

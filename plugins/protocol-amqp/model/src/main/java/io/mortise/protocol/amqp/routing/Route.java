@@ -14,6 +14,7 @@ import java.util.Set;
  *     filter; one append reaches all of these, while every other queue needs its own
  * @param byPattern the target queues that such an append reaches through a {@linkplain
  *     Binding#isPattern pattern}
+ * @param behind the exchanges behind the first one in which several queues have a matching filter
  * @param delayed the target queues that hold the message back for its delay
  * @param remembering the exchanges that keep the message for queues that are bound later
  * @param viaAmqTopic whether the message passed {@code amq.topic}, where its keys name topics
@@ -22,12 +23,16 @@ public record Route(
         Set<String> queues,
         Set<String> byFilter,
         Set<String> byPattern,
+        List<Shared> behind,
         Set<String> delayed,
         List<String> remembering,
         boolean viaAmqTopic) {
     /** The route of a message that reaches no queue. */
     public static final Route NOWHERE =
-            new Route(Set.of(), Set.of(), Set.of(), Set.of(), List.of(), false);
+            new Route(Set.of(), Set.of(), Set.of(), List.of(), Set.of(), List.of(), false);
+
+    /** An exchange, and all queues that one append to its address reaches. */
+    public record Shared(Exchange exchange, Set<String> queues) {}
 
     /** Returns a copy of this route that does not reach a queue. */
     public Route without(String queue) {
@@ -35,6 +40,7 @@ public record Route(
                 without(queues, queue),
                 without(byFilter, queue),
                 without(byPattern, queue),
+                behind,
                 without(delayed, queue),
                 remembering,
                 viaAmqTopic);

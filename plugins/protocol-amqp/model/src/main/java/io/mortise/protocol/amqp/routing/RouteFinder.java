@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Routes one message through the exchanges. Each exchange is visited once, so cycles terminate. */
 final class RouteFinder {
@@ -23,6 +24,7 @@ final class RouteFinder {
     private final Set<String> queues = new LinkedHashSet<>();
     private final Set<String> byFilter = new LinkedHashSet<>();
     private final Set<String> byPattern = new HashSet<>(0);
+    private final List<Route.Shared> behind = new ArrayList<>(0);
     private final Set<String> delayed = new HashSet<>(0);
     private final List<String> remembering = new ArrayList<>(0);
     private final Set<String> seen = new HashSet<>();
@@ -55,6 +57,7 @@ final class RouteFinder {
                         queues,
                         byFilter,
                         byPattern,
+                        behind,
                         delayed,
                         remembering,
                         seen.contains(Exchange.AMQ_TOPIC));
@@ -97,6 +100,16 @@ final class RouteFinder {
                 } else if (binding.isPattern() && !Binding.isUnshared(routingKey)) {
                     byPattern.add(binding.destination());
                 }
+            }
+        } else if (!delays && !exchange.name().equals(Exchange.AMQ_TOPIC)) {
+            // An append to an address of amq.topic would also reach the other protocols.
+            Set<String> readers =
+                    matched.stream()
+                            .filter(it -> it.isFilter(exchange.matching()))
+                            .map(Binding::destination)
+                            .collect(Collectors.toSet());
+            if (readers.size() > 1) {
+                behind.add(new Route.Shared(exchange, readers));
             }
         }
         if (!exchange.matching().picksOne()) {

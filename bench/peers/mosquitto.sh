@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Debian's mosquitto as a peer.  mosquitto.sh start DIR PORT [CPU] | stop DIR | version
+# Environment: MOSQUITTO_WEBSOCKET_PORT (none)
 set -euo pipefail
 bin=$(command -v mosquitto || echo /usr/sbin/mosquitto)
 case ${1:-} in
@@ -20,6 +21,7 @@ max_queued_messages 0
 set_tcp_nodelay true
 log_dest none
 CONF
+        [ -z "${MOSQUITTO_WEBSOCKET_PORT:-}" ] || printf 'listener %s 127.0.0.1\nprotocol websockets\nsocket_domain ipv4\n' "$MOSQUITTO_WEBSOCKET_PORT" >> "$dir/conf"
         ${cpu:+taskset -c "$cpu"} "$bin" -c "$dir/conf" > "$dir/out" 2>&1 &
         echo $! > "$dir/pid"
         for _ in $(seq 100); do

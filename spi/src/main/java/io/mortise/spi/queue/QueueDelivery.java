@@ -21,6 +21,13 @@ public interface QueueDelivery {
      */
     long tag();
 
+    /**
+     * Returns the number of ready messages that the queue had when it sent this one.
+     *
+     * @since 1.4
+     */
+    long remaining();
+
     /** Returns true if the message may have been delivered before. */
     boolean redelivered();
 

@@ -6,7 +6,7 @@
  * This package uses Netty's buffers.
  */
 @NullMarked
-@Version("1.3.0")
+@Version("1.4.0")
 @Export
 package io.mortise.spi.queue;
 

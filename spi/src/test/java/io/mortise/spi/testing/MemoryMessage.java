@@ -98,6 +98,11 @@ final class MemoryMessage implements StoredMessageStub, Comparable<MemoryMessage
         public byte @Nullable [] note() {
             return null;
         }
+
+        @Override
+        public long remaining() {
+            return 0;
+        }
     }
 
     @Override

@@ -652,6 +652,8 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                 .execute(
                         () -> {
                             state().executor().turn().run();
+                            writer().writeDeferred();
+                            state().executor().turn().run();
                             writer().end();
                             reader.end(reason);
                             then.run();

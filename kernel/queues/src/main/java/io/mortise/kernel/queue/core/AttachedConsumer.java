@@ -588,6 +588,7 @@ public final class AttachedConsumer extends Attachment
         if (deliveryBatch == null) {
             return;
         }
+        deliveryBatch.remaining = queue.limits().ready();
         filling = null;
         underWay.add(deliveryBatch);
         if (!end.execute(() -> end.show(deliveryBatch))) {

@@ -81,6 +81,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     // The current delivery.
     private long tag;
     private int returns;
+    private long remaining;
     private boolean givenBack;
     private byte @Nullable [] note;
     private @Nullable PartitionKey partition;
@@ -187,6 +188,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
         RecordView shown = view == null ? new RecordView() : view;
         view = shown;
         int count = deliveryBatch.messages.size();
+        remaining = deliveryBatch.remaining;
         for (int i = 0; i < count && mayShow(deliveryBatch); i++) {
             tag = deliveryBatch.firstTag + i;
             returns = deliveryBatch.returns(i);
@@ -254,6 +256,11 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueBrowser, Queu
     @Override
     public long tag() {
         return tag;
+    }
+
+    @Override
+    public long remaining() {
+        return remaining;
     }
 
     @Override

@@ -34,6 +34,9 @@ final class DeliveryBatch {
     /** The wall-clock time at which the batch was created. */
     final long nowMillis;
 
+    /** The queue's ready messages when it sent the batch. */
+    long remaining;
+
     final List<RecordCopy> messages = new ArrayList<>(4);
 
     /**

@@ -24,6 +24,7 @@ import io.mortise.spi.broker.Topics.TopicSpec;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,6 +42,9 @@ import java.util.function.Consumer;
 public final class QueueExecutor {
     private static final int STRAGGLER_PARTITIONS = 4;
     private static final int RESTS = 64;
+
+    /** How long changes that nobody awaits are collected, so that they share a force. */
+    private static final long DEFERRAL_NANOS = 5_000_000;
 
     /**
      * The settings of the stragglers topic. Retention is small, because queues hold the records
@@ -79,6 +83,7 @@ public final class QueueExecutor {
     /** A cache of recent idle-partition lists, keyed by a part of their hash code. */
     private final Map<Integer, List<IdlePartition>> rests = new HashMap<>();
 
+    private final List<QueueStateWriter> deferred = new ArrayList<>();
     private boolean creating;
 
     /**
@@ -137,6 +142,19 @@ public final class QueueExecutor {
 
     StateWriter<QueueRecord> writer() {
         return writer;
+    }
+
+    /** Has a queue write its changes within a few milliseconds. */
+    void writeLater(QueueStateWriter queue) {
+        if (deferred.isEmpty()) {
+            later(this::writeDeferred, DEFERRAL_NANOS);
+        }
+        deferred.add(queue);
+    }
+
+    private void writeDeferred() {
+        deferred.forEach(QueueStateWriter::writeDeferred);
+        deferred.clear();
     }
 
     /** Returns an equal cached list if there is one, so that idle queues share one instance. */

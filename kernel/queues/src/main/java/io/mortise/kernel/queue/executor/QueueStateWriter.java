@@ -15,9 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes a durable queue's changes to the state log, once per iteration of its executor. It writes
- * nothing for a transient queue. If the log refuses a write, a snapshot is written instead.
- * Confined to the queue's executor ({@link QueueExecutor}).
+ * Writes a durable queue's changes to the state log: at the end of the executor's iteration if they
+ * are awaited, and otherwise with the executor's next {@linkplain QueueExecutor#writeLater deferred
+ * writes}. It writes nothing for a transient queue. If the log refuses a write, a snapshot is
+ * written instead. Confined to the queue's executor ({@link QueueExecutor}).
  */
 public final class QueueStateWriter {
     private static final Logger LOG = LoggerFactory.getLogger(QueueStateWriter.class);
@@ -58,6 +59,7 @@ public final class QueueStateWriter {
     private List<Confirmation> waiting = List.of();
 
     private boolean scheduled;
+    private boolean deferred;
 
     /** The number of writes that are not yet known to be durable. */
     private int underWay;
@@ -106,11 +108,22 @@ public final class QueueStateWriter {
         untold = false;
     }
 
-    /** Marks a partition as changed, to be written at the end of the executor's iteration. */
+    /** Marks a partition as changed, to be written soon. */
     public void dirty(Entry partition) {
         if (durable && !ended && !partition.dirty) {
             partition.dirty = true;
             dirty = with(dirty, partition);
+            if (!deferred) {
+                deferred = true;
+                executor.writeLater(this);
+            }
+        }
+    }
+
+    /** Writes the changes that nobody awaits. */
+    public void writeDeferred() {
+        deferred = false;
+        if (!dirty.isEmpty()) {
             schedule();
         }
     }

@@ -232,14 +232,9 @@ final class ConsumeHandler {
         StreamReading.refuse("basic.get", queue, host(client));
         channel.admitGet();
         queue.used();
-        Steps.then(
-                channel,
-                method,
-                queue.queue().counts(client.loop().executor()),
-                counts -> {
-                    client.pause(ClientConnection.WORKING);
-                    taker(channel, queue, !method.noAck()).take(Math.max(0, counts.ready() - 1));
-                });
+        GetDelivery taker = taker(channel, queue, !method.noAck());
+        client.pause(ClientConnection.WORKING);
+        taker.take();
     }
 
     private GetDelivery taker(ClientChannel channel, DeclaredQueue queue, boolean settles) {

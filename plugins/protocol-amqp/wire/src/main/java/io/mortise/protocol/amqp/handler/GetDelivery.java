@@ -31,14 +31,9 @@ final class GetDelivery extends Deliveries {
         super(channel, taker, queue, -1, rights, mapping, replies, tracing);
     }
 
-    /**
-     * Requests one message from the queue. Reading must already be paused.
-     *
-     * @param others the number of other ready messages
-     */
-    void take(long others) {
+    /** Requests one message from the queue. Reading must already be paused. */
+    void take() {
         asked = true;
-        left = others;
         consumer().consumer().take();
     }
 
@@ -50,6 +45,7 @@ final class GetDelivery extends Deliveries {
 
     @Override
     public boolean deliver(QueueDelivery delivery) {
+        left = delivery.remaining();
         boolean taken = super.deliver(delivery);
         channel().connection().quota().afterGet();
         answered();

@@ -106,7 +106,8 @@ final class GroupRegistrar {
         }
         if (known == null) {
             requireRoom(image, number);
-            cluster.requireFeature(Features.JOURNAL, "journal group " + number + " cannot join");
+            cluster.inventories()
+                    .requireFeature(Features.JOURNAL, "journal group " + number + " cannot join");
         } else if (Collections.disjoint(known.nodes(), leader.nodes())) {
             // A copy of the group's disks has its identity, and would assign the same tokens.
             throw refusal(

@@ -17,8 +17,9 @@ import com.rabbitmq.client.MessageProperties;
 import io.mortise.tests.rocketmq.WireClient;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,8 +34,9 @@ class RestoredBacklogTest {
     @TempDir private Path folder;
     @TempDir private Path bucket;
 
-    @Test
-    void everyKindOfQueueRegainsItsMessages() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "protocol-amqp", "protocol-rocketmq"})
+    void everyKindOfQueueRegainsItsMessages(String stopped) throws Exception {
         try (var old = broker("old");
                 var restored = broker("new")) {
             old.startAlone(0);
@@ -49,10 +51,19 @@ class RestoredBacklogTest {
             }
             old.createTopic("unread", Map.of());
             old.produce("unread", List.of("nobody waits for this"));
+            if (!stopped.isEmpty()) {
+                old.active().plugins().stop(stopped);
+            }
             sync(old);
 
             restored.alone(0).restoreRemote();
             restored.startAlone(0);
+            if (!stopped.isEmpty()) {
+                restored.active().plugins().start(stopped);
+                assertThat(restored.read("amq.queue.events")).hasSize(3);
+                assertThat(restored.read("rocket")).contains("1=unread");
+                return;
+            }
 
             try (Connection connection = restored.amqp()) {
                 Channel channel = connection.createChannel();

@@ -243,7 +243,15 @@ final class ActiveServices {
                 new BacklogRetention(
                         topics, sessions, queues, quotas::isFull, clock, metrics.kernel());
         logs.spareBacklogsOf(backlogs);
-        var pending = new PendingSurvey(topics, queues, backlogs, protocols, readiness, scheduler);
+        var pending =
+                new PendingSurvey(
+                        topics,
+                        queues,
+                        backlogs,
+                        protocols,
+                        plugins::isInstalled,
+                        readiness,
+                        scheduler);
         CompletionStage<?> replayed = replay(ofPlugins.start(recovered, queues), sessions, held);
         topics.specifyAutomaticTopicsWith(protocols::automaticTopic);
         List<TopicReaders> readers =

@@ -3,6 +3,7 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.admin.StoppedGroupOwners;
 import io.mortise.kernel.backup.PendingReaders;
 import io.mortise.kernel.delivery.lookup.PendingRange;
 import io.mortise.kernel.delivery.message.PartitionKey;
@@ -20,6 +21,7 @@ import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
 import io.mortise.spi.protocol.ConsumerGroups.Position;
+import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.slf4j.Logger;
@@ -33,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -47,10 +50,13 @@ record PendingSurvey(
         QueueRegistry queues,
         BacklogReaders backlogs,
         RunningProtocols protocols,
+        Predicate<String> isInstalled,
         Readiness readiness,
         Scheduler scheduler)
         implements PendingReaders {
     private static final Logger LOG = LoggerFactory.getLogger(PendingSurvey.class);
+    private static final String ROCKETMQ = "protocol-rocketmq";
+    private static final String AMQP = "protocol-amqp";
     private static final long SURVEY_SECONDS = 30;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -119,8 +125,23 @@ record PendingSurvey(
         partitions.stream()
                 .map(it -> it.topic().tenant())
                 .distinct()
-                .forEach(tenant -> addGroups(tenant, ranges));
+                .forEach(
+                        tenant -> {
+                            requireOwners(tenant);
+                            addGroups(tenant, ranges);
+                        });
         return ranges.values().stream().map(PendingRange::neededFrom).toList();
+    }
+
+    /** Only their plugins know RocketMQ's groups, and which queues are streams. */
+    private void requireOwners(TenantId tenant) {
+        if (new StoppedGroupOwners(topics, protocols, isInstalled).in(tenant).contains(ROCKETMQ)) {
+            throw new IllegalStateException("the plugin " + ROCKETMQ + " does not run");
+        } else if (isInstalled.test(AMQP)
+                && !protocols.with(ProtocolQueues.class).containsKey(RunningProtocols.name(AMQP))
+                && !queues.all(tenant).isEmpty()) {
+            throw new IllegalStateException("the plugin " + AMQP + " does not run");
+        }
     }
 
     /** A stream's messages are all records of its topic. */

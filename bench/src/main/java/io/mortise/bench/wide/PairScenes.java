@@ -76,21 +76,21 @@ final class PairScenes {
     }
 
     private static Step writer(Stage stage, String protocol, byte[] payload) throws Exception {
-        switch (protocol) {
+        return switch (protocol) {
             case "MQTT" -> {
                 var client = stage.own(new MqttWire(stage.server, stage.name + "w", false));
                 List<String> topics = Collections.nCopies(stage.size, stage.name + "/a");
-                return () -> client.publish(topics, payload, 1, false);
+                yield () -> client.publish(topics, payload, 1, false);
             }
             case "AMQP 0-9-1" -> {
                 var client = new AmqpClient(stage);
-                return () -> client.publish("amq.topic", stage.name + ".a", stage.size);
+                yield () -> client.publish("amq.topic", stage.name + ".a", stage.size);
             }
             case "JMS" -> {
                 JMSContext context = jms(stage);
                 JMSProducer producer = context.createProducer();
                 var topic = context.createTopic(stage.name + ".a");
-                return repeated(stage, () -> producer.send(topic, payload));
+                yield repeated(stage, () -> producer.send(topic, payload));
             }
             case "NATS" -> {
                 String publish =
@@ -98,14 +98,14 @@ final class PairScenes {
                                 .formatted(
                                         stage.name, payload.length, new String(payload, US_ASCII));
                 var client = new Nats(stage);
-                return () -> client.call(publish.repeat(stage.size));
+                yield () -> client.call(publish.repeat(stage.size));
             }
             case "RocketMQ" -> {
                 var producer = new DefaultMQProducer(stage.name);
                 producer.setNamesrvAddr(stage.server.address("rocketmq"));
                 producer.start();
                 stage.atEnd(producer::shutdown);
-                return () ->
+                yield () ->
                         producer.send(
                                 Stream.generate(() -> new Message(stage.name, "", "a", payload))
                                         .limit(stage.size)
@@ -128,12 +128,12 @@ final class PairScenes {
                                                             new byte[] {'a'},
                                                             stage.payload(PAYLOAD_BYTES)));
                                 });
-                return () -> {
+                yield () -> {
                     sends.run();
                     producer.flush();
                 };
             }
-        }
+        };
     }
 
     private static Step reader(Stage stage, String protocol) throws Exception {

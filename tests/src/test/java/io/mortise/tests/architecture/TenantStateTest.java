@@ -74,6 +74,7 @@ final class TenantStateTest {
                     Set.of(
                             "PluginCatalog",
                             "BrokerLeases",
+                            "CrashMark",
                             "SuppliedAccess",
                             "ClusterDefinitions",
                             "GlobalParameters",

@@ -61,8 +61,12 @@ class LinkTokenTest {
         issuer.createContext("/token", this::issue);
         issuer.start();
         String url = "http://127.0.0.1:" + issuer.getAddress().getPort() + "/token";
-        String jwt = "  auth-jwt: {keys: '%sjwks.json', issuer: id, audience: kafka}\n";
-        try (var source = new SecuredBroker(sourceData, jwt.formatted(folder.toUri()), "auth-jwt");
+        try (var source =
+                        new SecuredBroker(
+                                sourceData,
+                                "  auth-jwt: {keys: '%sjwks.json', issuer: id, audience: kafka}\n"
+                                        .formatted(folder.toUri()),
+                                "auth-jwt");
                 var broker = new BrokerProcess(folder)) {
             source.command("acl add --user mover --resource all *");
             source.command("topic create orders");

@@ -123,10 +123,12 @@ final class MovingProducersTest {
     }
 
     private BrokerProcess startMortise(int addressPort) throws Exception {
-        String listener =
-                "  shared: {protocol: kafka, bind: [127.0.0.1], port: %d, advertised:"
-                        + " '127.0.0.1:%d'}\n";
-        return new BrokerProcess(folder, listener.formatted(mortisePort, addressPort)).start();
+        return new BrokerProcess(
+                        folder,
+                        ("  shared: {protocol: kafka, bind: [127.0.0.1], port: %d, advertised:"
+                                        + " '127.0.0.1:%d'}\n")
+                                .formatted(mortisePort, addressPort))
+                .start();
     }
 
     private static void createTopic(String bootstrap) throws Exception {

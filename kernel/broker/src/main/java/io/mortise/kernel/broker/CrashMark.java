@@ -9,13 +9,14 @@ import io.mortise.spi.plugin.Definitions;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
  * A metadata entry that exists from the first use of a durable queue until a clean stop. A node
  * that finds it cannot tell which of the queues' messages were delivered. Thread-safe.
  */
-final class CrashMark implements AutoCloseable {
+final class CrashMark {
     private static final String OWNER = "$queues";
     private static final String NAME = "in-use";
     private static final long CLOSE_SECONDS = 1;
@@ -46,16 +47,19 @@ final class CrashMark implements AutoCloseable {
         return crashed;
     }
 
-    /** Call it after the queues have stored their acknowledgements. Blocks. */
-    @Override
-    public synchronized void close() {
-        if (found != null) {
-            definitions
-                    .replace(NAME, "", null)
-                    .toCompletableFuture()
-                    .orTimeout(CLOSE_SECONDS, TimeUnit.SECONDS)
-                    .exceptionally(_ -> false)
-                    .join();
+    /**
+     * Call it after the queues have stored their acknowledgements. Blocks for up to a second. If
+     * the mark stays, the next start treats this stop as a crash.
+     */
+    void close() throws InterruptedException {
+        if (isInUse()) {
+            var ended = new CountDownLatch(1);
+            definitions.replace(NAME, "", null).whenComplete((_, _) -> ended.countDown());
+            var _ = ended.await(CLOSE_SECONDS, TimeUnit.SECONDS);
         }
+    }
+
+    private synchronized boolean isInUse() {
+        return found != null;
     }
 }

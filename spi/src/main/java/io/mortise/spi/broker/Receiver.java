@@ -59,8 +59,8 @@ public interface Receiver {
     /**
      * Asks the connection to send the release (PUBREL) for a QoS 2 delivery that was in flight when
      * the session was interrupted. Either the client had already confirmed its receipt, or the
-     * message no longer exists. After a restore, this may also precede a new delivery with the same
-     * id. The client's answer then completes nothing, and must be ignored.
+     * message no longer exists. After a restore, the session also releases ids that are not in use,
+     * and uses them once the client's answer has reached {@link Session#acknowledge}.
      */
     void release(int deliveryId);
 

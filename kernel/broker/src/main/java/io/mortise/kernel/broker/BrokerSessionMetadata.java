@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.node.RestoreMark;
 import io.mortise.kernel.quota.TenantQuotas;
@@ -41,6 +42,11 @@ public record BrokerSessionMetadata(BrokerSecurity security, TenantQuotas quotas
     @Override
     public int lostEpoch() {
         return RestoreMark.lastLoss(metadata.image()).leaderEpoch();
+    }
+
+    @Override
+    public boolean marksNewSessions() {
+        return metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntConsumer;
 
 /**
  * The unfinished outbound QoS 1 and 2 messages of one session, by packet identifier. Identifiers
@@ -68,6 +69,9 @@ final class InFlight {
     /** The QoS 1 identifiers that are recorded in the session log, as all QoS 2 identifiers are. */
     private @Nullable Set<Integer> noted;
 
+    /** Null unless the client may hold identifiers that the broker has lost. */
+    private @Nullable LostDeliveries lost;
+
     private int last;
     private int size;
 
@@ -83,13 +87,31 @@ final class InFlight {
     }
 
     /** Returns true if the client's Receive Maximum is reached (MQTT 5.0, 4.9). */
-    boolean full() {
+    boolean windowFull() {
         return size - waiting >= window;
+    }
+
+    /** Returns true if a new message must wait for room in the window, or for an identifier. */
+    boolean full() {
+        return windowFull() || !hasFreeIdentifiers(1);
     }
 
     /** Returns true if that many identifiers are unused, regardless of the Receive Maximum. */
     boolean hasFreeIdentifiers(int count) {
-        return size + count <= MAX_IDENTIFIER;
+        return size + count <= MAX_IDENTIFIER
+                && (lost == null || lost.has(count, MAX_IDENTIFIER - size));
+    }
+
+    /** From now on, assigns only identifiers whose release the client has answered. */
+    void releaseBeforeUse(IntConsumer release) {
+        if (lost == null) {
+            lost = new LostDeliveries(last, id -> find(id) >= 0, release);
+        }
+    }
+
+    /** Returns true if the identifier waited for the client's answer to its release. */
+    boolean releaseAnswered(int id) {
+        return lost != null && lost.answered(id);
     }
 
     /**
@@ -109,13 +131,30 @@ final class InFlight {
     }
 
     private int add(byte state, int qos, @Nullable PartitionKey partition, long offset) {
+        last = lost == null ? nextFree() : lost.take();
+        enter(last, state, qos, partition, offset);
+        return last;
+    }
+
+    private int nextFree() {
         int id = last;
         do {
-            id = id == MAX_IDENTIFIER ? 1 : id + 1;
+            id = next(id);
         } while (taken(id));
-        last = id;
-        enter(id, state, qos, partition, offset);
         return id;
+    }
+
+    static int next(int id) {
+        return id == MAX_IDENTIFIER ? 1 : id + 1;
+    }
+
+    /** Removes the message that was added last and could not be sent, and reuses its identifier. */
+    void withdraw(int id) {
+        remove(find(id));
+        last = id == 1 ? MAX_IDENTIFIER : id - 1;
+        if (lost != null) {
+            lost.giveBack(id);
+        }
     }
 
     /** Adds a sent message that is never sent again, so that its location is not needed. */

@@ -248,7 +248,7 @@ final class NotedDeliveries {
     private boolean mustWait(Entry entry) {
         Fresh fresh = entry.fresh();
         boolean needsRoom = fresh == null || (fresh.part && entry.id() != 0);
-        return (needsRoom && inFlight.full()) || (fresh != null && !fresh.durable);
+        return (needsRoom && inFlight.windowFull()) || (fresh != null && !fresh.durable);
     }
 
     /**

@@ -112,14 +112,7 @@ final class OnlineSession
         this.noted = new NotedDeliveries(this, inFlight, journal);
         this.outgoing =
                 new Outgoing(
-                        receiver,
-                        host.counters(),
-                        context.turn,
-                        journal,
-                        inFlight,
-                        noted,
-                        resumed,
-                        LostDeliveries.arePossible(resumed, host.metadata()));
+                        receiver, host.counters(), context.turn, journal, inFlight, noted, resumed);
         this.places = new ReadingPlaces(this, subscriptions, resumed, journal);
         this.retained = new RetainedDelivery(this, journal, inFlight, places, publisher.sequence());
         this.shared =
@@ -352,7 +345,17 @@ final class OnlineSession
         countSubscriptions();
         places.takeUp(host.tables().newest(tenant()), host.recentLevels(tenant()));
         noted.takeUp(resumed);
+        guardIdentifiers(resumed.subscriptions());
         proceed();
+    }
+
+    /** See {@link LostDeliveries}. */
+    private void guardIdentifiers(List<Subscription> added) {
+        if (started
+                && resumed.isOlderThanLoss(host.metadata().lostEpoch())
+                && LostDeliveries.arePossibleWith(added)) {
+            inFlight.releaseBeforeUse(id -> receiver.release(id));
+        }
     }
 
     @Override
@@ -367,6 +370,7 @@ final class OnlineSession
 
     @Override
     public void subscribe(List<Subscription> asked, SubscribeCallback callback) {
+        guardIdentifiers(asked);
         ReplayStarts starts =
                 ReplayStarts.find(
                         context.delivery,
@@ -637,6 +641,9 @@ final class OnlineSession
     public void acknowledge(int deliveryId) {
         int slot = delivered(deliveryId);
         if (slot < 0) {
+            if (inFlight.releaseAnswered(deliveryId)) {
+                resumeIfBehind();
+            }
             return;
         }
         GroupConsumer group = inFlight.group(slot);

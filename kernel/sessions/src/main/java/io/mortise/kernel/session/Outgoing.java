@@ -28,10 +28,6 @@ final class Outgoing {
     private final InFlight inFlight;
     private final NotedDeliveries noted;
     private final long cutOffAtMillis;
-
-    /** See {@link LostDeliveries}. */
-    private final boolean releasesFirst;
-
     private Receiver receiver;
     private boolean blocked;
 
@@ -45,10 +41,7 @@ final class Outgoing {
             Journal journal,
             InFlight inFlight,
             NotedDeliveries noted,
-            ResumedState resumed,
-            boolean releasesFirst) {
-        this.releasesFirst = releasesFirst;
-
+            ResumedState resumed) {
         this.receiver = receiver;
         this.counters = counters;
         this.delivered = counters.deliveredOn(turn);
@@ -111,7 +104,8 @@ final class Outgoing {
     private boolean deliverParts(RecordView record, Target target, Feed feed, boolean again) {
         List<Target> parts = target.parts();
         boolean recorded = journal.kept() && quality(record, target) == 2;
-        if (!inFlight.hasFreeIdentifiers(parts.size()) || (recorded && !noted.hasRoom())) {
+        if ((quality(record, target) > 0 && !inFlight.hasFreeIdentifiers(parts.size()))
+                || (recorded && !noted.hasRoom())) {
             return false;
         }
         for (int i = 0; i < parts.size(); i++) {
@@ -146,8 +140,7 @@ final class Outgoing {
         int id = inFlight.add(InFlight.SENT, qos, feed.key(), record);
         boolean taken = handInRun(record.present(qos, retainFlag, again, id, target.identifiers()));
         if (!taken) {
-            inFlight.remove(inFlight.find(id));
-            inFlight.resumeAfter(id == 1 ? 65_535 : id - 1);
+            inFlight.withdraw(id);
         }
         return taken;
     }
@@ -165,11 +158,6 @@ final class Outgoing {
     }
 
     private boolean handInRun(Delivery delivery) {
-        // The client needs the identifier of a repeated QoS 2 delivery to recognize it.
-        if (releasesFirst
-                && (delivery.qos() == 1 || (delivery.qos() == 2 && !delivery.duplicate()))) {
-            receiver.release(delivery.deliveryId());
-        }
         boolean taken = receiver.deliver(delivery);
         if (taken) {
             delivered.increment();

@@ -28,6 +28,7 @@ import java.util.Set;
 final class ResumedState {
     private final boolean present;
     private final long incarnation;
+    private final int begunAfterLoss;
     private final List<Subscription> subscriptions;
     private final SavedPositions positions;
     private final FilterStarts filterStarts = new FilterStarts();
@@ -45,6 +46,7 @@ final class ResumedState {
             boolean present, long incarnation, StoredSession stored, long expirySeconds) {
         this.present = present;
         this.incarnation = incarnation;
+        this.begunAfterLoss = stored.begunAfterLoss;
         this.subscriptions = List.copyOf(stored.subscriptions.values());
         this.inbound = Map.copyOf(stored.inbound());
         this.lastIdentifier = stored.lastIdentifier;
@@ -107,6 +109,11 @@ final class ResumedState {
 
     boolean present() {
         return present;
+    }
+
+    /** See {@link SessionMetadata#lostEpoch}. */
+    boolean isOlderThanLoss(int lostEpoch) {
+        return present && begunAfterLoss < lostEpoch;
     }
 
     long incarnation() {

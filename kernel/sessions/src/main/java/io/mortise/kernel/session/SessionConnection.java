@@ -167,13 +167,7 @@ final class SessionConnection implements FailedShards.Dependent {
             return;
         }
         SessionOpening opening =
-                SessionOpening.decide(
-                        log,
-                        key,
-                        request,
-                        registry.random(),
-                        registry.metadata().lostEpoch(),
-                        services.clock());
+                SessionOpening.decide(log, key, request, registry.random(), services.clock());
         Refusal full = opening.admit(request.will(), services.memory());
         if (full == null
                 && opening.kept()
@@ -363,7 +357,10 @@ final class SessionConnection implements FailedShards.Dependent {
                             request.principal(),
                             request.host(),
                             takeWill(),
-                            willDelaySeconds()),
+                            willDelaySeconds(),
+                            opening.state().present() || !registry.metadata().marksNewSessions()
+                                    ? -1
+                                    : registry.metadata().lostEpoch()),
                     refusal -> opened(opening, refusal));
         } else if (!opening.forget()) {
             request.loop().execute(() -> opened(opening, null));

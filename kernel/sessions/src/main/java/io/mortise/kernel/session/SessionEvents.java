@@ -68,6 +68,9 @@ final class SessionEvents implements StateCodec<StoredSession> {
     private static final byte FORMS = 21;
     private static final byte STATE_WITH_FORMS = 22;
 
+    /** Holds {@link StoredSession#begunAfterLoss}, followed by a state of another kind. */
+    private static final byte STATE_AFTER_LOSS = 23;
+
     private final GroupMembers members;
 
     /**
@@ -81,19 +84,26 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     // Encoding events.
 
+    /**
+     * Returns the event of a connection's start.
+     *
+     * @param begunAfterLoss for a new session, see {@link StoredSession#begunAfterLoss}; else -1
+     */
     static ByteBuf opened(
             long incarnation,
             long expirySeconds,
             Principal principal,
             String host,
             byte @Nullable [] will,
-            long willDelaySeconds) {
+            long willDelaySeconds,
+            int begunAfterLoss) {
         ByteBuf out = Unpooled.buffer().writeByte(OPENED);
         out.writeLong(incarnation).writeLong(expirySeconds);
         writePrincipal(out, principal);
         writeText(out, host);
         writeBlob(out, will);
-        return out.writeLong(willDelaySeconds);
+        out.writeLong(willDelaySeconds);
+        return begunAfterLoss < 0 ? out : out.writeInt(begunAfterLoss);
     }
 
     static ByteBuf subscribed(Subscription subscription, Map<PartitionKey, Long> from) {
@@ -262,6 +272,9 @@ final class SessionEvents implements StateCodec<StoredSession> {
         session.host = SessionFields.sharedHost(readText(in));
         session.will = readBlob(in);
         session.willDelaySeconds = in.readLong();
+        if (in.isReadable()) {
+            session.begunAfterLoss = in.readInt();
+        }
         session.disconnectedAtMillis = StoredSession.CONNECTED;
         session.closeGaps();
         return session;
@@ -375,7 +388,10 @@ final class SessionEvents implements StateCodec<StoredSession> {
     @Override
     public boolean isSnapshot(ByteBuf event) {
         byte kind = event.getByte(event.readerIndex());
-        return kind == STATE || kind == STATE_WITH_FORMS || kind == FIXED_WIDTH_STATE;
+        return kind == STATE
+                || kind == STATE_WITH_FORMS
+                || kind == STATE_AFTER_LOSS
+                || kind == FIXED_WIDTH_STATE;
     }
 
     @Override
@@ -422,6 +438,9 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     @Override
     public boolean encode(String key, StoredSession session, ByteBuf out) {
+        if (session.begunAfterLoss >= 0) {
+            out.writeByte(STATE_AFTER_LOSS).writeInt(session.begunAfterLoss);
+        }
         if (session.filterForms.isEmpty()) {
             out.writeByte(STATE);
         } else {
@@ -435,6 +454,12 @@ final class SessionEvents implements StateCodec<StoredSession> {
     public StoredSession decode(String key, ByteBuf whole) {
         ByteBuf in = whole.duplicate();
         byte kind = in.readByte();
+        if (kind == STATE_AFTER_LOSS) {
+            int lostEpoch = in.readInt();
+            StoredSession session = decode(key, in);
+            session.begunAfterLoss = lostEpoch;
+            return session;
+        }
         if (kind == STATE_WITH_FORMS) {
             var forms = new FilterForms();
             forms.read(in);

@@ -42,6 +42,11 @@ public interface SessionMetadata {
                 public int lostEpoch() {
                     return -1;
                 }
+
+                @Override
+                public boolean marksNewSessions() {
+                    return true;
+                }
             };
 
     /** Returns the rules that allow or deny a user to read topics. */
@@ -68,4 +73,7 @@ public interface SessionMetadata {
 
     /** Returns the last leader epoch whose end a restore or a recovery may have lost, or -1. */
     int lostEpoch();
+
+    /** Returns true if the feature level allows new sessions to store the lost epoch. */
+    boolean marksNewSessions();
 }

@@ -43,7 +43,6 @@ record SessionOpening(
             String key,
             SessionRequest request,
             RandomGenerator random,
-            int lostEpoch,
             Clock clock) {
         return log.withPinned(
                 key,
@@ -55,9 +54,7 @@ record SessionOpening(
                             usable
                                     ? ResumedState.of(stored, request.expirySeconds())
                                     : ResumedState.fresh(
-                                            LostDeliveries.incarnation(
-                                                    random.nextLong(), lostEpoch),
-                                            request.expirySeconds());
+                                            random.nextLong(), request.expirySeconds());
                     boolean due = stored != null && (!usable || stored.willAtMillis() <= now);
                     return new SessionOpening(
                             state,

@@ -125,7 +125,7 @@ final class SharedExactlyOnce {
         int id = inFlight.addWithoutPlace(2);
         boolean retainFlag = target.retainAsPublished() && record.publishedRetained();
         if (!session.hand(record.present(2, retainFlag, false, id, target.identifiers()))) {
-            inFlight.remove(inFlight.find(id));
+            inFlight.withdraw(id);
             return false;
         }
         transfers++;

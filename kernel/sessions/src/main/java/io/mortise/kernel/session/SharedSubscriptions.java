@@ -382,7 +382,7 @@ final class SharedSubscriptions {
             int id = inFlight.addShared(from, tag);
             boolean taken = session.hand(record.present(1, retainFlag, false, id, identifiers));
             if (!taken) {
-                inFlight.remove(inFlight.find(id));
+                inFlight.withdraw(id);
             }
             return taken;
         }

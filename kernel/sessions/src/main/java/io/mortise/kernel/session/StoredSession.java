@@ -127,6 +127,10 @@ final class StoredSession extends IncrementalState {
     }
 
     long incarnation;
+
+    /** The {@linkplain SessionMetadata#lostEpoch lost epoch} when the session began, or -1. */
+    int begunAfterLoss = -1;
+
     long expirySeconds;
     long disconnectedAtMillis = CONNECTED;
     Principal principal = Principal.ANONYMOUS;

@@ -106,7 +106,7 @@ final class DeliveryHandler {
         if (packet.type() != expected
                 && packet.type() == PacketType.PUBCOMP
                 && connection.hasReleasedUnasked()) {
-            return; // It answers the PUBREL before the delivery.
+            return; // It answers a second PUBREL, which preceded the delivery.
         }
         if (packet.type() != expected) {
             connection.fault(

@@ -70,7 +70,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * The supported Kafka APIs and their versions. Kafka's {@code ApiKeys} is avoided because it loads
  * all message schemas, which would cost about 250 ms and 12 MB before the first client connects. A
- * test keeps the two consistent, and lists the newer versions that are not implemented.
+ * test keeps the two consistent. The version ranges are those of Apache Kafka 4.3; newer clients
+ * negotiate down to them.
  */
 public enum Api {
     PRODUCE(0, 3, 13, 9),

@@ -8,6 +8,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.BundleFile;
 import io.mortise.kernel.plugin.PluginHost;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** What {@code plugin verify} asks of others, the shipped plugins do. */
+@Tag("system")
 final class VerifiedPluginsTest {
     @TempDir Path data;
 

@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 /** Runs the commands of docs/edge.md, with connector-kafka, on loopback and free ports. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("no-rerun")
+@Tag("system")
 class EdgeGuideTest {
     private static final Path PAGE = Path.of(System.getProperty("mortise.root"), "docs/edge.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```bash\n(.*?)```");

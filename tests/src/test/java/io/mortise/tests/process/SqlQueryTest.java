@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
 /** Runs connector-sql in the packaged broker: its manual's examples, kills and failovers. */
 @Timeout(600)
 @Tag("no-rerun")
+@Tag("system")
 class SqlQueryTest {
 
     private static final int KILLS = 10;

@@ -347,22 +347,26 @@ class TimeSeriesSinksTest {
     @Test
     @Tag("deep")
     void ratesAgainstPlainInserts() throws Exception {
-        int count = 1_000_000;
+        int rowCount = 5_000_000;
+        int pointCount = 1_000_000;
         long epoch = 1_800_000_000_000L;
         IntFunction<String> row =
                 n ->
-                        "{\"device\":\"d%d\",\"at\":%d,\"celsius\":%s,\"n\":%d}"
-                                .formatted(n % 100, epoch + n, celsius(n % 90), n);
-        broker.command("topic", "create", "rate", "--partitions", "1");
-        try (var producer = new KafkaClients(broker).producer(Map.of("batch.size", 500_000))) {
-            for (int n = 0; n < count; n++) {
-                var _ = producer.send(new ProducerRecord<>("rate", row.apply(n)));
-            }
-        }
-        List<byte[]> rows = bodies(count, 100_000, row);
+                        "{\"device\":\"d"
+                                + n % 100
+                                + "\",\"at\":"
+                                + (epoch + n)
+                                + ",\"celsius\":"
+                                + celsius(n % 90)
+                                + ",\"n\":"
+                                + n
+                                + "}";
+        fill("rate", pointCount, row);
+        fill("rates", rowCount, row);
+        List<byte[]> rows = bodies(rowCount, 100_000, row);
         List<byte[]> points =
                 bodies(
-                        count,
+                        pointCount,
                         5_000,
                         n ->
                                 "rate,device=d%d celsius=%s,n=%di %d000000"
@@ -377,41 +381,43 @@ class TimeSeriesSinksTest {
                                 + " (device String, at Int64, celsius Float64, n Int64)"
                                 + " ENGINE = MergeTree ORDER BY (device, at)");
             }
+            Map<String, String> toPoints =
+                    toInflux(
+                            "database",
+                            name,
+                            "tags",
+                            "device",
+                            "integer.fields",
+                            "n",
+                            "timestamp.field",
+                            "at");
+            Map<String, String> toRows = toClickHouse("table", name, "batch.linger.ms", "0");
+            String insert = "/?query=INSERT+INTO+plain+FORMAT+JSONEachRow";
             System.out.printf(
                     "rows/s: InfluxDB plain %.0f, sink %.0f; ClickHouse plain %.0f, sink %.0f%n",
-                    count / insertSeconds(influx, "/write?db=plain", points),
-                    count
-                            / sinkSeconds(
-                                    name + "i",
-                                    count,
-                                    toInflux(
-                                            "database",
-                                            name,
-                                            "tags",
-                                            "device",
-                                            "integer.fields",
-                                            "n",
-                                            "timestamp.field",
-                                            "at")),
-                    count
-                            / insertSeconds(
-                                    clickHouse,
-                                    "/?query=INSERT+INTO+plain+FORMAT+JSONEachRow",
-                                    rows),
-                    count
-                            / sinkSeconds(
-                                    name + "c",
-                                    count,
-                                    toClickHouse("table", name, "batch.linger.ms", "0")));
+                    pointCount / insertSeconds(influx, "/write?db=plain", points),
+                    pointCount / sinkSeconds(name + "i", "rate", pointCount, toPoints),
+                    rowCount / insertSeconds(clickHouse, insert, rows),
+                    rowCount / sinkSeconds(name + "c", "rates", rowCount, toRows));
             assertThat(
                             influx.influxQl("SELECT count(n) FROM " + name + "..rate")
                                     .at("/0/1")
                                     .asInt())
-                    .isEqualTo(count);
-            assertThat(clickHouse.execute("SELECT count() FROM " + name)).isEqualTo(count + "\n");
+                    .isEqualTo(pointCount);
+            assertThat(clickHouse.execute("SELECT count() FROM " + name))
+                    .isEqualTo(rowCount + "\n");
             for (String target : List.of("plain", name)) {
                 influx.influxQl("DROP DATABASE " + target);
                 clickHouse.execute("DROP TABLE " + target);
+            }
+        }
+    }
+
+    private static void fill(String topic, int count, IntFunction<String> value) throws Exception {
+        broker.command("topic", "create", topic, "--partitions", "1");
+        try (var producer = new KafkaClients(broker).producer(Map.of("batch.size", 500_000))) {
+            for (int n = 0; n < count; n++) {
+                var _ = producer.send(new ProducerRecord<>(topic, value.apply(n)));
             }
         }
     }
@@ -432,9 +438,10 @@ class TimeSeriesSinksTest {
         return (System.nanoTime() - start) / 1e9;
     }
 
-    private static double sinkSeconds(String name, int count, Map<String, String> settings) {
+    private static double sinkSeconds(
+            String name, String topic, int count, Map<String, String> settings) {
         long start = System.nanoTime();
-        create(name, "rate", settings, Map.of());
+        create(name, topic, settings, Map.of());
         await(
                 () -> {
                     TimeUnit.MILLISECONDS.sleep(150); // Frequent requests would slow the sink down.

@@ -13,6 +13,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.mortise.connector.http.sink.ClickHouseSink;
 import io.mortise.connector.http.sink.InfluxSink;
+import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkRecord;
@@ -30,7 +31,11 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** The requests of the InfluxDB and ClickHouse sinks, and responses that only a mock can give. */
 class DatabaseSinksTest {
@@ -43,6 +48,7 @@ class DatabaseSinksTest {
     private volatile String answer = "";
     private volatile String knownSettings = TOKEN + "\nasync_insert\n";
     private volatile String description = "";
+    private volatile Predicate<String> isUnavailable = _ -> false;
     private HttpServer server;
 
     @BeforeEach
@@ -61,6 +67,10 @@ class DatabaseSinksTest {
         try (exchange) {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             boolean query = body.endsWith("FORMAT TabSeparated");
+            if (isUnavailable.test(body)) {
+                exchange.sendResponseHeaders(503, -1);
+                return;
+            }
             if (!query) {
                 String login = exchange.getRequestHeaders().getFirst("Authorization");
                 writes.add(new Request(exchange.getRequestURI().toString(), login, body));
@@ -74,6 +84,10 @@ class DatabaseSinksTest {
     }
 
     private SinkHarness harness(String type) {
+        return harness(type, "all");
+    }
+
+    private SinkHarness harness(String type, String tolerance) {
         boolean influx = type.equals("influx");
         SinkConnector sink = influx ? new InfluxSink() : new ClickHouseSink();
         Map<String, String> settings =
@@ -82,7 +96,7 @@ class DatabaseSinksTest {
                                 ? Map.of("bucket", "a&b", "org", "my org", "token", "t0ken")
                                 : Map.of("table", "readings"));
         settings.put("url", "http://127.0.0.1:" + server.getAddress().getPort() + "/");
-        settings.put("errors.tolerance", "all");
+        settings.put("errors.tolerance", tolerance);
         return new SinkHarness(sink, "series", settings, "plant");
     }
 
@@ -173,6 +187,84 @@ class DatabaseSinksTest {
             assertThat(run.rejected()).hasSize(10);
             assertThat(writes).map(it -> it.body().lines().count()).containsExactly(90L);
         }
+    }
+
+    @Test
+    void theNextBatchIsTakenBeforeTheServerHasAnswered() throws Exception {
+        var answered = new CompletableFuture<Boolean>();
+        isUnavailable = body -> body.startsWith("{") && answered.join();
+        try (var harness = harness("clickhouse");
+                SinkRun run = harness.task()) {
+            IntStream.range(0, 2_000).forEach(i -> append(harness, i, row(i)));
+            run.start();
+            run.put(1_000);
+            run.flush();
+            assertThat(run.unsafe()).isEqualTo(1_000);
+
+            answered.complete(false);
+            run.put(1_000);
+            run.flush();
+            assertThat(run.unsafe()).isEqualTo(1_000);
+            run.flush();
+            assertThat(run.unsafe()).isZero();
+            assertThat(storedRows()).isEqualTo(rows(2_000, -1));
+        }
+    }
+
+    /**
+     * Each of the first requests fails in turn, with an invalid row in the second batch or none.
+     */
+    @ParameterizedTest
+    @CsvSource({"all, -1", "all, 1000", "all, 1500", "none, 1000", "none, 1500"})
+    void overlappingBatchesStoreEachRowOnceAndInOrder(String tolerance, int invalid)
+            throws Exception {
+        description = "v\tUInt16\t\t\n";
+        for (int failing = 0; failing < 8; failing++) {
+            writes.clear();
+            var requestsLeft = new AtomicInteger(failing);
+            isUnavailable = _ -> requestsLeft.getAndDecrement() == 0;
+            try (var harness = harness("clickhouse", tolerance);
+                    SinkRun run = harness.task()) {
+                IntStream.range(0, 3_000)
+                        .forEach(i -> append(harness, i, row(i == invalid ? -1 : i)));
+
+                if (tolerance.equals("all")) {
+                    carry(run);
+                    assertThat(storedRows()).isEqualTo(rows(3_000, invalid));
+                } else {
+                    assertThatThrownBy(() -> carry(run))
+                            .isInstanceOf(RejectedRecordException.class);
+                    assertThat(storedRows()).isEqualTo(rows(invalid, -1));
+                }
+            }
+        }
+    }
+
+    private static void carry(SinkRun run) throws Exception {
+        run.start();
+        for (boolean more = true; more; ) {
+            try {
+                more = run.put(1_000);
+                run.flush();
+                run.commit();
+            } catch (RetriableException _) {
+                run.stop();
+                run.start();
+                more = true;
+            }
+        }
+    }
+
+    private static String row(int value) {
+        return "{\"v\": " + value + "}";
+    }
+
+    private static List<String> rows(int count, int omitted) {
+        return IntStream.range(0, count).filter(i -> i != omitted).mapToObj(i -> row(i)).toList();
+    }
+
+    private List<String> storedRows() {
+        return writes.stream().flatMap(it -> it.body().lines()).toList();
     }
 
     @Test

@@ -72,13 +72,13 @@ final class ClickHouseDestination implements Destination {
     private final String table;
 
     /** The query settings that the server knows. */
-    private Map<String, String> known = Map.of();
+    private volatile Map<String, String> known = Map.of();
 
     /** False after a failure, because another version of the server may answer then. */
     private boolean knowsServer;
 
     /** The table's columns as of the current batch, or null before the first one. */
-    private volatile @Nullable ClickHouseColumns columns;
+    private @Nullable ClickHouseColumns columns;
 
     ClickHouseDestination(TaskContext context) {
         this.context = context;
@@ -124,16 +124,21 @@ final class ClickHouseDestination implements Destination {
     }
 
     @Override
-    public @Nullable WebhookResponse prepare(Webhook client) throws Exception {
-        boolean knewServer = knowsServer;
+    public void disconnected() {
         knowsServer = false;
-        if (!knewServer) {
-            known = querySettings();
-            HttpResponse<byte[]> names = query(client, selectNames(known.keySet()));
+    }
+
+    @Override
+    public @Nullable WebhookResponse prepare(Webhook client) throws Exception {
+        if (!knowsServer) {
+            Map<String, String> wanted = querySettings();
+            HttpResponse<byte[]> names = query(client, selectNames(wanted.keySet()));
             if (!succeeded(names)) {
                 return failedQuery(client, names);
             }
-            known.keySet().retainAll(new String(names.body(), UTF_8).lines().toList());
+            wanted.keySet().retainAll(new String(names.body(), UTF_8).lines().toList());
+            known = wanted;
+            knowsServer = true;
         }
         // The table can be altered between two batches.
         HttpResponse<byte[]> description =
@@ -145,18 +150,16 @@ final class ClickHouseDestination implements Destination {
         columns =
                 new ClickHouseColumns(
                         new String(description.body(), UTF_8), known.containsKey(TOKEN));
-        knowsServer = true;
         return null;
     }
 
     @Override
     public WebhookResponse send(Webhook client, List<Part> rows) throws Exception {
-        knowsServer = false;
         byte[] body = Destination.lines(rows);
         Map<String, String> parameters = new HashMap<>(known);
         parameters.put("query", "INSERT INTO " + table + " FORMAT JSONEachRow");
         parameters.put("wait_end_of_query", "1");
-        if (known.containsKey(TOKEN)) {
+        if (parameters.containsKey(TOKEN)) {
             parameters.put(TOKEN, token(rows, body));
         } else {
             // A replicated table would drop a batch of new records that equals an earlier one.
@@ -168,7 +171,6 @@ final class ClickHouseDestination implements Destination {
                 succeeded(response) && response.body().length == 0
                         ? Meaning.TAKEN
                         : failure(client, response);
-        knowsServer = meaning == Meaning.TAKEN || meaning == Meaning.INVALID;
         WebhookResponse answer = client.classify(response);
         int code = errorCode(response);
         return meaning == Meaning.LATER && code != 0 && !UNAVAILABLE.contains(code)

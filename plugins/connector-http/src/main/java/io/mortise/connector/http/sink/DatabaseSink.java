@@ -84,7 +84,7 @@ abstract class DatabaseSink implements SinkConnector {
 
     @Override
     public SinkTask task(TaskContext context) {
-        return new HttpSinkTask(context, destination(context));
+        return new OverlappingSinkTask(context, destination(context));
     }
 
     @Override

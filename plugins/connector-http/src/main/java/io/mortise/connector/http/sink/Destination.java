@@ -23,7 +23,7 @@ interface Destination {
     Settings clientSettings();
 
     /**
-     * Returns the bytes that represent a record in a request. Two threads may call this at once.
+     * Returns the bytes that represent a record in a request.
      *
      * @throws RecordMappingException if the server could never store the record unchanged
      */
@@ -43,12 +43,15 @@ interface Destination {
         return null;
     }
 
+    /** Called when the task stops, which it does after every failure. */
+    default void disconnected() {}
+
     /** Returns true if a repeated record only overwrites itself. */
     default boolean isIdempotent() {
         return false;
     }
 
-    /** Sends one request. */
+    /** Sends one request. Another thread may prepare and encode the next batch meanwhile. */
     WebhookResponse send(Webhook client, List<Part> rows) throws Exception;
 
     /** Returns a body that has each row on its own line. */

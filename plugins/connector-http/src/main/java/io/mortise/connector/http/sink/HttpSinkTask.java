@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http.sink;
 
-import static java.util.Objects.requireNonNull;
-
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.mapping.RecordMappingException;
@@ -32,13 +30,10 @@ final class HttpSinkTask implements SinkTask, RecordTarget {
     private final Clock clock;
     private final Destination destination;
     private final RecordWriter writer;
-    private @Nullable Webhook webhook;
-
-    /** The encoder of the batch that is being written, or null. */
-    private @Nullable BatchEncoder encoder;
+    private volatile @Nullable Webhook webhook;
 
     /** The earliest time for the next request, from the server's Retry-After header. */
-    private long notBeforeMillis;
+    private volatile long notBeforeMillis;
 
     HttpSinkTask(TaskContext context, Destination destination) {
         this.context = context;
@@ -63,23 +58,22 @@ final class HttpSinkTask implements SinkTask, RecordTarget {
 
     @Override
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+        prepare();
+        writer.write(records, rejections);
+    }
+
+    /** See {@link Destination#prepare}. */
+    void prepare() throws Exception {
         Refusal refusal = exchange(() -> destination.prepare(open()));
         if (refusal != null) {
             throw new RetriableException(refusal.answer(), null);
-        }
-        try (var batch = new BatchEncoder(destination, records)) {
-            encoder = batch;
-            batch.start(context.plugin().scheduler()::execute);
-            writer.write(records, rejections);
-        } finally {
-            encoder = null;
         }
     }
 
     @Override
     public byte[] encode(SinkRecord record) throws RejectedRecordException {
         try {
-            return requireNonNull(encoder).encode(record);
+            return destination.encode(record);
         } catch (RecordMappingException invalid) {
             throw new RejectedRecordException(
                     new RejectedRecord(record, String.valueOf(invalid.getMessage())));
@@ -144,8 +138,10 @@ final class HttpSinkTask implements SinkTask, RecordTarget {
 
     @Override
     public void stop() {
-        if (webhook != null) {
-            webhook.close();
+        destination.disconnected();
+        Webhook open = webhook;
+        if (open != null) {
+            open.close();
             webhook = null;
         }
     }

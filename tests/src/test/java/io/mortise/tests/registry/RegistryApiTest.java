@@ -7,6 +7,8 @@ import static io.mortise.tests.registry.RegistryClient.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 
@@ -96,6 +98,29 @@ class RegistryApiTest {
         root.refuses("GET /subjects/none/versions", "", 40401);
         root.refuses("GET /schemas/ids/999999", "", 40403);
         root.refuses("GET /associations/resources/-/orders", "", 404);
+    }
+
+    @Test
+    void requestsOfOtherRegistriesClientsAreUnderstood() throws Exception {
+        String json = "'schemaType': 'JSON'";
+        int id = root.register("members", "{'type': 'string', 'title': 'members'}", json);
+        JsonNode found = root.call("GET /schemas/ids/" + id + "?includeSubjects=true");
+
+        assertThat(found.path("subjects")).isEqualTo(json("['members']"));
+        root.answers(
+                "GET /schemas/guids/" + found.path("guid").asText() + "/ids",
+                "[{'context': '.', 'id': " + id + "}]");
+        String reordered = schema("{'title': 'members', 'type': 'string'}", json);
+        assertThat(root.call("POST /subjects/members", reordered).path("id").asInt()).isEqualTo(id);
+        assertThat(
+                        root.send("GET /subjects", "", "Accept", "application/json")
+                                .headers()
+                                .firstValue("Content-Type"))
+                .hasValue("application/json");
+        root.refuses(
+                "POST /subjects/members/versions", schema("{}", json + ", 'references': 1"), 42201);
+        root.refuses("POST /compatibility/subjects/none/versions/1", schema(V1, ""), 40402);
+        root.refuses("GET /schemas/ids/one", "", 404);
     }
 
     @Test

@@ -16,8 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
-/** Confluent's Python serializers use a registry that was installed into a running broker. */
+/**
+ * The serializers for Python and KafkaJS use a registry that was installed into a running broker.
+ */
 @Tag("system")
 class SerializersTest {
     @Test
@@ -30,6 +33,30 @@ class SerializersTest {
             broker.kill();
             broker.start();
             assertThat(run(broker, port, "read")).contains("decoded 5 records");
+        }
+    }
+
+    @Test
+    void kafkaJsEncodesAndDecodesEachFormat(@TempDir Path folder) throws Exception {
+        int port = FreePorts.next();
+        Path script = ForeignProgram.withNodeModules("kafkajs").resolve("serializers.mjs");
+        try (var broker =
+                new BrokerProcess(folder, "  schema-registry: {port: " + port + "}\n").start()) {
+            broker.command("plugin", "install", "schema-registry");
+            var command =
+                    new ProcessBuilder(
+                            "node",
+                            script.toString(),
+                            broker.bootstrap(),
+                            "http://127.0.0.1:" + port);
+            try (var node = new ChildProcess(command, null, Duration.ofMinutes(3))) {
+                assertThat(node.succeeds()).contains("decoded 3 records");
+            }
+            // This serializer omits Protobuf's message indexes, so only it can read those records.
+            for (String type : List.of("AVRO", "JSON")) {
+                assertThat(broker.command("consume", "js-" + type, "--format", "value"))
+                        .contains("{\"item\":\"käse\",\"count\":3}");
+            }
         }
     }
 

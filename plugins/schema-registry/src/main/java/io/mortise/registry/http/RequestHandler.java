@@ -13,6 +13,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
 
@@ -55,6 +57,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         boolean keepAlive = HttpUtil.isKeepAlive(request);
         Caller caller = callers.apply(Objects.requireNonNull(stages.gate().result()));
+        boolean wantsPlainJson =
+                request.headers()
+                        .contains(HttpHeaderNames.ACCEPT, HttpHeaderValues.APPLICATION_JSON, true);
         String method = request.method().name();
         var uri = new QueryStringDecoder(request.uri());
         ByteBuffer content = ByteBuffer.wrap(ByteBufUtil.getBytes(request.content()));
@@ -65,6 +70,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                     try (reserved) {
                         FullHttpResponse response =
                                 ifRoom(method, answer(caller, method, uri, content));
+                        if (wantsPlainJson) {
+                            response.headers()
+                                    .set(
+                                            HttpHeaderNames.CONTENT_TYPE,
+                                            HttpHeaderValues.APPLICATION_JSON);
+                        }
                         channel.executor().execute(() -> send(channel, keepAlive, response));
                     }
                 });

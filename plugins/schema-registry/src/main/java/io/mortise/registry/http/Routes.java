@@ -64,9 +64,11 @@ final class Routes {
                 }
             }
         }
-        throw known
-                ? new RegistryException(405, "HTTP 405 Method Not Allowed")
-                : new RegistryException(404, "HTTP 404 Not Found");
+        throw known ? new RegistryException(405, "HTTP 405 Method Not Allowed") : notFound();
+    }
+
+    static RegistryException notFound() {
+        return new RegistryException(404, "HTTP 404 Not Found");
     }
 
     private static List<String> split(String path) {

@@ -9,6 +9,7 @@ import io.mortise.registry.store.RegistryException;
 import io.mortise.registry.store.StoredSchema;
 import io.mortise.registry.store.SubjectVersion;
 import io.mortise.registry.store.Version;
+import io.mortise.registry.type.Json;
 import io.mortise.registry.type.SchemaType;
 
 import java.util.List;
@@ -26,16 +27,17 @@ final class SchemaRoutes {
     static void addTo(Routes routes) {
         routes.add("GET /schemas/ids/*", call -> view(call, byId(call)));
         routes.add("GET /schemas/ids/*/schema", call -> Views.text(call, byId(call)));
-        routes.add("GET /schemas/ids/*/versions", call -> call.page(uses(call)));
+        routes.add("GET /schemas/ids/*/versions", call -> call.page(uses(call, byId(call))));
         routes.add(
                 "GET /schemas/ids/*/subjects",
-                call -> call.page(uses(call).map(SubjectVersion::subject).distinct()));
+                call -> call.page(uses(call, byId(call)).map(SubjectVersion::subject).distinct()));
         routes.add(
                 "GET /schemas/guids/*",
                 call ->
                         view(
                                 call,
                                 readable(call, call.catalog().idsOf(call.variables().getFirst()))));
+        routes.add("GET /schemas/guids/*/ids", SchemaRoutes::idsOfGuid);
         routes.add("GET /schemas/types", _ -> SchemaType.values());
         routes.add("GET /schemas", SchemaRoutes::list);
         routes.add("GET /contexts", _ -> List.of("."));
@@ -43,13 +45,30 @@ final class SchemaRoutes {
     }
 
     private static Object view(Call call, StoredSchema schema) {
+        if (call.flag("includeSubjects")) {
+            List<String> subjects =
+                    uses(call, schema).map(SubjectVersion::subject).distinct().toList();
+            return Views.schema(call, schema).set("subjects", Json.of(subjects));
+        }
         return schema.type() == SchemaType.PROTOBUF
                 ? Views.schema(call, schema)
                 : new Routes.Text(schema.jsonText());
     }
 
+    private static Object idsOfGuid(Call call) {
+        return call.catalog().idsOf(call.variables().getFirst()).stream()
+                .filter(call.caller()::mayRead)
+                .sorted()
+                .map(id -> Map.of("context", ".", "id", id))
+                .toList();
+    }
+
     private static StoredSchema byId(Call call) {
-        return readable(call, Set.of(Call.number(call.variables().getFirst(), 0)));
+        int id = Call.number(call.variables().getFirst(), Integer.MIN_VALUE);
+        if (id == Integer.MIN_VALUE) {
+            throw Routes.notFound();
+        }
+        return readable(call, Set.of(id));
     }
 
     /** A schema that no subject has is the remainder of an interrupted change. */
@@ -69,9 +88,9 @@ final class SchemaRoutes {
                 : new RegistryException(SCHEMA_NOT_FOUND, "Schema " + name + " not found");
     }
 
-    private static Stream<SubjectVersion> uses(Call call) {
+    private static Stream<SubjectVersion> uses(Call call, StoredSchema schema) {
         return call.catalog()
-                .usesOf(byId(call).id(), call.flag("deleted"))
+                .usesOf(schema.id(), call.flag("deleted"))
                 .filter(it -> call.caller().maySee(it.subject()));
     }
 

@@ -135,6 +135,10 @@ final class SubjectRoutes {
         String type = body.path("schemaType").asText(SchemaType.AVRO.name());
         if (!body.path("schema").isTextual()) {
             throw new RegistryException(INVALID_SCHEMA, "The member 'schema' must be a string");
+        } else if (body.get("schema").asText().isEmpty()) {
+            throw new RegistryException(INVALID_SCHEMA, "Empty schema");
+        } else if (body.hasNonNull("references") && !body.get("references").isArray()) {
+            throw new RegistryException(INVALID_SCHEMA, "The member 'references' must be an array");
         } else if (Stream.of(SchemaType.values()).noneMatch(it -> it.name().equals(type))) {
             throw new RegistryException(
                     INVALID_SCHEMA, "The schemaType must be AVRO, JSON or PROTOBUF");
@@ -168,12 +172,15 @@ final class SubjectRoutes {
     private static Object lookUp(Call call) {
         String subject = seenSubject(call);
         call.catalog().existingVersions(subject, call.flag("deleted"));
+        JsonNode body = call.body();
+        // The order of members means nothing in a JSON Schema.
+        boolean isJson = body.path("schemaType").asText().equals(SchemaType.JSON.name());
         Version found =
                 new Schemas(call.catalog())
                         .find(
                                 subject,
-                                candidate(call, call.body()),
-                                call.flag("normalize"),
+                                candidate(call, body),
+                                call.flag("normalize") || isJson,
                                 call.flag("deleted"));
         if (found == null) {
             throw new RegistryException(SCHEMA_NOT_FOUND, "Schema not found");
@@ -228,9 +235,12 @@ final class SubjectRoutes {
         if (call.variables().size() == 1) {
             faults = schemas.faults(subject, candidate(call, call.body()));
         } else {
-            boolean isFirst =
-                    call.version() == Catalog.LATEST
-                            && call.catalog().versions(subject, false).isEmpty();
+            boolean isFirst = call.catalog().versions(subject, false).isEmpty();
+            if (isFirst && call.version() != Catalog.LATEST) {
+                throw new RegistryException(
+                        RegistryException.VERSION_NOT_FOUND,
+                        "Version " + call.version() + " not found.");
+            }
             List<Version> versions =
                     isFirst
                             ? List.of()

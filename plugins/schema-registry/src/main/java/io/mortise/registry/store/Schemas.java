@@ -43,7 +43,7 @@ public record Schemas(Catalog catalog) {
             // The libraries refuse invalid schemas with many kinds of exceptions.
             throw new RegistryException(
                     INVALID_SCHEMA,
-                    "Invalid %s schema: %s"
+                    "Invalid schema of the type %s: %s"
                             .formatted(
                                     type,
                                     Objects.requireNonNullElse(

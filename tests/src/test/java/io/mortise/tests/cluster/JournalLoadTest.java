@@ -9,6 +9,7 @@ import io.mortise.tests.cluster.PacedProducer.Acknowledgement;
 import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
+import io.mortise.tests.process.ProcessCpu;
 
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -152,24 +153,10 @@ class JournalLoadTest {
     private static long[] cpuMillis(ClusterProcesses cluster) throws IOException {
         long[] millis = cluster.cpuMillis();
         for (int id = 0; id < millis.length; id++) {
-            try (Stream<Path> threads =
-                    Files.list(Path.of("/proc/%d/task".formatted(cluster.node(id).pid())))) {
-                millis[id] -= threads.mapToLong(JournalLoadTest::compilerMillis).sum();
-            }
+            millis[id] -=
+                    TimeUnit.NANOSECONDS.toMillis(ProcessCpu.compilerNanos(cluster.node(id).pid()));
         }
         return millis;
-    }
-
-    private static long compilerMillis(Path thread) {
-        try {
-            return Files.readString(thread.resolve("comm")).contains("CompilerThre")
-                    ? TimeUnit.NANOSECONDS.toMillis(
-                            Long.parseLong(
-                                    Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]))
-                    : 0;
-        } catch (IOException ended) {
-            return 0;
-        }
     }
 
     private static long[] minus(long[] after, long[] before) {

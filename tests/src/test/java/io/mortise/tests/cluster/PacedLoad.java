@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * Sends prepared requests at a fixed rate over plain sockets, which leaves the processors to the
  * brokers.
  */
-final class PacedLoad implements AutoCloseable {
+public final class PacedLoad implements AutoCloseable {
     private static final int CONNECTIONS = 32;
     private static final int PARTITIONS = 48;
     private static final short PRODUCE_VERSION = 7;
@@ -59,20 +59,29 @@ final class PacedLoad implements AutoCloseable {
      */
     static PacedLoad kafka(int port, String clientId, String topic, int valueBytes, int batches)
             throws IOException {
+        return kafka(port, clientId, topic, List.of(new byte[valueBytes]), batches);
+    }
+
+    /** Like the other method, but each batch has a record for each of the values. */
+    public static PacedLoad kafka(
+            int port, String clientId, String topic, List<byte[]> values, int batches)
+            throws IOException {
         List<ByteBuffer> frames =
                 IntStream.range(0, PARTITIONS)
-                        .mapToObj(partition -> batch(partition, valueBytes))
+                        .mapToObj(partition -> batch(partition, values))
                         .gather(Gatherers.windowFixed(batches))
                         .map(it -> produceRequest(clientId, topic, it))
                         .toList();
         return new PacedLoad(port, number -> frames.get(number % frames.size()).duplicate());
     }
 
-    private static PartitionProduceData batch(int partition, int valueBytes) {
-        var record = new SimpleRecord(System.currentTimeMillis(), new byte[valueBytes]);
+    private static PartitionProduceData batch(int partition, List<byte[]> values) {
+        long now = System.currentTimeMillis();
+        SimpleRecord[] records =
+                values.stream().map(it -> new SimpleRecord(now, it)).toArray(SimpleRecord[]::new);
         return new PartitionProduceData()
                 .setIndex(partition)
-                .setRecords(MemoryRecords.withRecords(Compression.NONE, record));
+                .setRecords(MemoryRecords.withRecords(Compression.NONE, records));
     }
 
     private static ByteBuffer produceRequest(
@@ -113,7 +122,7 @@ final class PacedLoad implements AutoCloseable {
                 });
     }
 
-    void run(int perSecond, int seconds) throws IOException {
+    public void run(int perSecond, int seconds) throws IOException {
         long start = System.nanoTime();
         long end = start + TimeUnit.SECONDS.toNanos(seconds);
         for (long i = 0; System.nanoTime() < end; i++) {
@@ -133,7 +142,7 @@ final class PacedLoad implements AutoCloseable {
     }
 
     /** Returns the number of requests so far. */
-    int sent() {
+    public int sent() {
         return sent;
     }
 

@@ -8084,7 +8084,7 @@ components:
           type: "string"
         guarantee:
           type: "string"
-          enum:
+          x-extensible-enum:
           - "EXACTLY_ONCE"
           - "AT_LEAST_ONCE"
           - "AT_MOST_ONCE"

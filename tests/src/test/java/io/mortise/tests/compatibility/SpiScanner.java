@@ -36,6 +36,7 @@ final class SpiScanner {
             Set.of(
                     SPI + "Reason",
                     SPI + "connector.FieldType$Kind",
+                    SPI + "connector.Guarantee",
                     SPI + "security.Operation",
                     SPI + "security.ResourceType",
                     SPI + "security.ScramMechanism");

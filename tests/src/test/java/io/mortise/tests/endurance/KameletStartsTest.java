@@ -146,6 +146,16 @@ class KameletStartsTest {
                 if (!tested) {
                     broker.command("connector", "install", name, "--from", jars);
                     untested.addAll(types);
+                    assertThat(
+                                    broker.command(
+                                            "connector",
+                                            "describe",
+                                            HOST,
+                                            "--type",
+                                            types.getFirst(),
+                                            "-o",
+                                            "json"))
+                            .containsPattern("\"guarantee\" ?: ?\"NONE\"");
                 }
             }
             return untested;

@@ -178,14 +178,14 @@ public abstract class SinkConnectorTck extends ConnectorTck {
      */
     private void assertGuaranteed(List<Long> numbers) throws Exception {
         Guarantee guarantee = connector().guarantee(complete(settings()));
-        if (guarantee != Guarantee.AT_MOST_ONCE) {
+        if (guarantee != Guarantee.AT_MOST_ONCE && guarantee != Guarantee.NONE) {
             awaitAll(numbers);
         }
         List<Long> arrived = arrivedOfThisTest();
         assertThat(numbers)
                 .as("the records sent must include every record that arrived")
                 .containsAll(arrived);
-        if (guarantee != Guarantee.AT_LEAST_ONCE) {
+        if (guarantee != Guarantee.AT_LEAST_ONCE && guarantee != Guarantee.NONE) {
             assertThat(arrived)
                     .as("guarantee %s does not allow duplicates", guarantee)
                     .doesNotHaveDuplicates();

@@ -111,9 +111,13 @@ public abstract class SourceConnectorTck extends ConnectorTck {
                 .isEqualTo(numbers);
     }
 
+    private boolean declares(Guarantee guarantee) throws Exception {
+        return connector().guarantee(complete(settings())) == guarantee;
+    }
+
     private void assertGuaranteed(SourceHarness harness, List<Long> numbers) throws Exception {
         List<Long> brought = brought(harness.records());
-        if (connector().guarantee(complete(settings())) != Guarantee.AT_LEAST_ONCE) {
+        if (!declares(Guarantee.AT_LEAST_ONCE) && !declares(Guarantee.NONE)) {
             assertThat(brought)
                     .as("the declared guarantee does not allow duplicates")
                     .doesNotHaveDuplicates();
@@ -205,7 +209,7 @@ public abstract class SourceConnectorTck extends ConnectorTck {
             }
             give(range(2 * FEW, 3 * FEW));
             try (SourceRun run = harness.task()) {
-                if (connector().guarantee(complete(settings())) == Guarantee.AT_MOST_ONCE) {
+                if (declares(Guarantee.AT_MOST_ONCE) || declares(Guarantee.NONE)) {
                     bringAll(run, range(2 * FEW, 3 * FEW));
                 } else {
                     bringAll(run, range(0, 3 * FEW));

@@ -781,4 +781,4 @@ components:
         type: {type: string}
         direction: {type: string, x-extensible-enum: [sink, source]}
         description: {type: string}
-        guarantee: {type: string, enum: [EXACTLY_ONCE, AT_LEAST_ONCE, AT_MOST_ONCE]}
+        guarantee: {type: string, x-extensible-enum: [EXACTLY_ONCE, AT_LEAST_ONCE, AT_MOST_ONCE, NONE]}

@@ -52,14 +52,8 @@ abstract class KameletConnector implements Connector {
                         + " connector and read its status");
     }
 
-    /**
-     * An untested Kamelet may both lose and repeat records, which no {@link Guarantee} describes.
-     * It reports the only value that allows a loss.
-     */
     @Override
     public final Guarantee guarantee(Settings settings) {
-        return kamelet.review("tested").asBoolean()
-                ? Guarantee.AT_LEAST_ONCE
-                : Guarantee.AT_MOST_ONCE;
+        return kamelet.review("tested").asBoolean() ? Guarantee.AT_LEAST_ONCE : Guarantee.NONE;
     }
 }

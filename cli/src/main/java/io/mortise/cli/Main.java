@@ -48,6 +48,7 @@ public final class Main {
         COMMANDS.put("remote", RemoteCommands.class);
         COMMANDS.put("plugin", PluginCommands.class);
         COMMANDS.put("topic", TopicCommands.class);
+        COMMANDS.put("schema", SchemaCommands.class);
         COMMANDS.put("tenant", TenantCommands.class);
         COMMANDS.put("user", UserCommands.class);
         COMMANDS.put("acl", AclCommands.class);

@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.io.Console;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +77,9 @@ final class QueueImportCommand extends BrokerCommand {
         checkOptions(address, broker.tenant());
         broker.requireTenant();
         String caPem = ca == null ? null : FileText.read(ca);
-        String password = password(address.user());
+        String password =
+                SourceSecrets.password(
+                        environment(), "RABBITMQ_PASSWORD", "RabbitMQ", address.user());
         String url = management == null ? address.managementUrl() : management;
         List<Queue> all = RabbitQueues.list(url, caPem, address.user(), password);
         ObjectNode request =
@@ -107,23 +108,6 @@ final class QueueImportCommand extends BrokerCommand {
             throw CommandFailure.misused(
                     "with --tenant, --from must end with the virtual host: /NAME, or /%2F for '/'");
         }
-    }
-
-    @SuppressWarnings("SystemConsoleNull") // Since Java 25, it is null again without a terminal.
-    private String password(String user) {
-        String variable = environment().get("RABBITMQ_PASSWORD");
-        if (variable != null && !variable.isEmpty()) {
-            return variable.replaceFirst("[\\r\\n]+\\z", "");
-        }
-        Console console = System.console();
-        char[] typed =
-                console == null || !console.isTerminal()
-                        ? null
-                        : console.readPassword("RabbitMQ password of %s: ", Printable.line(user));
-        if (typed == null) {
-            throw CommandFailure.misused("set RABBITMQ_PASSWORD to the password of '" + user + "'");
-        }
-        return new String(typed);
     }
 
     private List<Queue> select(List<Queue> all, String virtualHost) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.connector;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
@@ -40,6 +41,16 @@ public interface LinkConnector extends SourceConnector {
      */
     default boolean trustsSource(Settings settings) {
         return false;
+    }
+
+    /**
+     * Returns the registry whose schemas the broker copies before the records that name them, or
+     * null. If there is one, the link's author needs the right to alter the cluster.
+     *
+     * @since 1.5
+     */
+    default @Nullable RemoteRegistry schemaRegistry(Settings settings) {
+        return null;
     }
 
     /**

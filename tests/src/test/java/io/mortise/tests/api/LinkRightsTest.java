@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.spi.testing.FreePorts;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +58,9 @@ class LinkRightsTest {
             api.call(author, 200, "POST", "/connectors", link("billing"));
             api.call(author, 403, "PATCH", "/connectors/l", "{'settings': {'groups': 'other'}}");
             api.call(author, 403, "PATCH", "/connectors/l", "{'settings': {'trusted': 'true'}}");
+            String registry =
+                    "{'settings': {'registry': 'http://127.0.0.1:%d'}}".formatted(FreePorts.next());
+            api.call(author, 403, "PATCH", "/connectors/l", registry);
 
             String operator = author(api, "operator", List.of());
             for (String action : List.of("check", "verification", "promote", "revert")) {

@@ -66,7 +66,10 @@ class OpenApiTest {
             class Link implements LinkConnector, LinkTask, LinkRemote {
                 public String name() { return "link"; }
                 public String description() { return "Finds one empty topic."; }
-                public List<Setting> settings() { return List.of(Setting.list("groups", "Groups."), Setting.flag("trusted", "Trust.")); }
+                public List<Setting> settings() { return List.of(Setting.list("groups", "Groups."), Setting.flag("trusted", "Trust."), Setting.text("registry", "Schemas.")); }
+                public RemoteRegistry schemaRegistry(Settings settings) {
+                    return settings.has("registry") ? new RemoteRegistry(settings.text("registry"), "", "", "", "") : null;
+                }
                 public boolean trustsSource(Settings settings) { return settings.has("trusted"); }
                 public void test(TaskContext context) {}
                 public Guarantee guarantee(Settings settings) { return Guarantee.EXACTLY_ONCE; }
@@ -113,6 +116,7 @@ class OpenApiTest {
                         "remoteStorage: {store: directory}\n",
                         folder.resolve("data"),
                         "admin-console",
+                        "schema-registry",
                         "storage-tiered",
                         "storage-directory");
     }
@@ -209,6 +213,7 @@ class OpenApiTest {
         clientsAndSessions();
         groups();
         queues();
+        schemas();
         pluginsAndConnectors();
         theBroker();
         access(); // last: from then on clients must log in
@@ -401,6 +406,11 @@ class OpenApiTest {
         api.call(400, "POST", publish, "{'routingKey': '" + "k".repeat(256) + "', 'value': 'x'}");
         api.call(404, "POST", "/exchanges/absent/publish", "{'value': 'x'}");
         topology();
+    }
+
+    private static void schemas() {
+        int port = api.broker().port("schema-registry");
+        api.post("/schemas/import", "{'url': 'http://127.0.0.1:%d'}".formatted(port));
     }
 
     private static void topology() {

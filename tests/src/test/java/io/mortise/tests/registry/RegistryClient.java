@@ -86,6 +86,15 @@ final class RegistryClient implements AutoCloseable {
                 .asInt();
     }
 
+    /** Returns true if a subject has a version that is not deleted. */
+    boolean has(String subject) {
+        try {
+            return send("GET /subjects/" + subject + "/versions", "").statusCode() == 200;
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     void answers(String request, String expected) throws IOException, InterruptedException {
         assertThat(call(request)).isEqualTo(json(expected));
     }

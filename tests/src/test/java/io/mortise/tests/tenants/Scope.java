@@ -60,7 +60,7 @@ enum Scope {
                     POST /plugins; POST /plugins/verify; GET,DELETE /plugins/{id}; POST /plugins/{id}/rollback
                     POST /plugins/{id}/start; POST /plugins/{id}/stop; GET /doctor; POST /login-links
                     GET /audit; GET /cluster; DELETE /cluster/members/{id}; GET,PUT,PATCH,DELETE /tenants/{name}
-                    POST /cluster/promotion; POST /queues/{name}/import
+                    POST /cluster/promotion; POST /queues/{name}/import; POST /schemas/import
                     GET,DELETE /cluster/groups/{id}; POST /formats/{name}/decode; POST,DELETE /profile
                     GET /statistics; GET /storage; POST /storage/{engine}/check; POST /backups
                     GET /remote; POST /remote/sync; POST /remote/check; POST /remote/rebuild

@@ -37,6 +37,7 @@ public final class RequestAudit {
     private static final String MESSAGES = "/api/v1/messages";
     private static final String PLUGINS = "/api/v1/plugins";
     private static final String DELETE_SESSIONS = "/api/v1/sessions/delete";
+    private static final String IMPORT_SCHEMAS = "/api/v1/schemas/import";
     private static final Pattern GUARDED =
             Pattern.compile(
                     String.join(
@@ -196,6 +197,10 @@ public final class RequestAudit {
         }
         if (PUBLISH.matcher(request.path()).matches()) {
             return body.retain("routingKey");
+        }
+        if (request.path().equals(IMPORT_SCHEMAS)) { // The path of a URL may be a secret.
+            body.put(
+                    "url", body.path("url").asText().replaceFirst("(://[^/]*)/.+", "$1/" + HIDDEN));
         }
         ObjectNode outcome =
                 request.path().equals(DELETE_SESSIONS) ? object(response.body()) : null;

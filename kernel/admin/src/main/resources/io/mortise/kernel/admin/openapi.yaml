@@ -17,6 +17,7 @@ tags:
   - {name: clients, description: 'Connections of all protocols, and MQTT sessions'}
   - {name: groups, description: Kafka and RocketMQ consumer groups}
   - {name: queues, description: 'AMQP queues, exchanges, bindings and policies, and MQTT shared subscriptions'}
+  - {name: schemas, description: The subjects of the schema registry}
   - {name: connectors, description: Connectors to external systems}
   - {name: plugins, description: 'Plugins, which can be installed and removed at run time'}
   - {name: access, description: 'Logins, users, rules and the audit log'}

@@ -163,6 +163,12 @@ public final class ConnectorCatalog {
         return plugin != null && checks.trustsSource(plugin, definition);
     }
 
+    /** Returns true for a link that copies the schema registry of its source. */
+    public boolean copiesSchemas(ConnectorDefinition definition) {
+        ConnectorPlugin plugin = plugins.find(definition.plugin());
+        return plugin != null && checks.copiesSchemas(plugin, definition);
+    }
+
     /**
      * Returns the topics that a processor uses as tables. Empty in the cases of {@link #outputs}.
      */

@@ -260,6 +260,11 @@ final class DefinitionCheck {
         return askLink(plugin, definition, LinkConnector::trustsSource, false);
     }
 
+    /** Returns true for a valid link that copies the schema registry of its source. */
+    boolean copiesSchemas(ConnectorPlugin plugin, ConnectorDefinition definition) {
+        return askLink(plugin, definition, (link, it) -> link.schemaRegistry(it) != null, false);
+    }
+
     private <T> T askLink(
             ConnectorPlugin plugin,
             ConnectorDefinition definition,

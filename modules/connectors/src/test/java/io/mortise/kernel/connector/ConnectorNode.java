@@ -199,7 +199,7 @@ public final class ConnectorNode implements AutoCloseable {
                         memory,
                         new Formats(),
                         (_, _) -> true);
-        var running = new Links(() -> null, _ -> CompletableFuture.completedFuture(0L));
+        var running = new Links(() -> null, List::of, _ -> CompletableFuture.completedFuture(0L));
         stores =
                 new ConnectorStores(
                         positions,

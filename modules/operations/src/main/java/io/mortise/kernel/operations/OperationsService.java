@@ -122,6 +122,7 @@ public final class OperationsService implements LoadService {
         var roomLocks = new RoomLocks();
         QueueRemovalRoutes.add(admin, topics, node.queues(), browser, protocols, roomLocks);
         QueueImportRoute.add(admin, node.queues(), protocols, roomLocks);
+        SchemaImportRoute.add(admin, protocols);
         QueueRoutes.add(
                 admin, node.queues(), topics, browser, protocols, measured, watching.queues());
     }

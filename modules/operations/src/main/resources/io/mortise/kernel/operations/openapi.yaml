@@ -1025,6 +1025,46 @@ paths:
                   obstacle: {type: string, description: Why no further message can be moved now. Absent if nothing prevents it}
         default: {$ref: '#/components/responses/Refused'}
 
+  /schemas/import:
+    post:
+      operationId: importSchemas
+      x-discards: never
+      tags: [schemas]
+      summary: Copy another schema registry with its ids
+      description: Adds what is new, and answers when that is durable. A subject with a conflict is left as it is. Needs `alter` on the broker.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [url]
+              properties:
+                url: {type: string, description: The base of Confluent's API}
+                user: {type: [string, 'null']}
+                password: {type: [string, 'null']}
+                token: {type: [string, 'null'], description: A bearer token in place of the user and password}
+                ca: {type: [string, 'null'], description: 'The certificates to trust, as PEM; by default those of the JDK'}
+                dryRun: {type: boolean, description: Stores nothing}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [subjects, added, deleted, configured, problemCount, problems]
+                properties:
+                  subjects: {type: integer, description: The subjects in the source}
+                  added: {type: integer, description: The new versions}
+                  deleted: {type: integer, description: 'The earlier copies that are now soft-deleted, as in the source'}
+                  configured: {type: integer, description: 'The changed configs, such as compatibility levels'}
+                  problemCount: {type: integer, description: The subjects that are not fully copied}
+                  problems: {type: array, items: {type: string}, description: The reasons for the first 1 000 of them}
+        default: {$ref: '#/components/responses/Refused'}
+
   /queues/{name}/discard:
     parameters: [{$ref: '#/components/parameters/name'}]
     post:

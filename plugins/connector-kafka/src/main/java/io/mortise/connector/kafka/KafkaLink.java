@@ -5,10 +5,13 @@ package io.mortise.connector.kafka;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.LinkRemote;
 import io.mortise.spi.connector.LinkTask;
+import io.mortise.spi.connector.RemoteRegistry;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.TaskContext;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +87,7 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
                         .orElse("0")
                         .in("Connection"));
         settings.addAll(Cluster.settings(KafkaSource.CONSUMER));
+        settings.addAll(LinkRegistry.SETTINGS);
         return settings;
     }
 
@@ -103,6 +107,7 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
                             EXCLUDED_CONFIGS,
                             "may only name " + String.join(", ", RemoteConfigs.LINKED)));
         }
+        faults.addAll(LinkRegistry.faults(settings));
         return faults;
     }
 
@@ -119,6 +124,11 @@ final class KafkaLink extends KafkaReader implements LinkConnector {
     @Override
     public boolean trustsSource(Settings settings) {
         return settings.has(TRUSTED) && settings.flag(TRUSTED);
+    }
+
+    @Override
+    public @Nullable RemoteRegistry schemaRegistry(Settings settings) {
+        return LinkRegistry.of(settings);
     }
 
     @Override

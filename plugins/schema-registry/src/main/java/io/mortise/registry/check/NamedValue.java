@@ -19,14 +19,15 @@ import java.util.UUID;
  * @param ids the id, or those that have the GUID
  * @param body what follows the id or GUID
  */
-record NamedValue(Set<Integer> ids, @Nullable String guid, ByteBuffer body) {
+public record NamedValue(Set<Integer> ids, @Nullable String guid, ByteBuffer body) {
     private static final byte BY_ID = 0;
     private static final byte BY_GUID = 1;
     private static final int ID_BYTES = 1 + Integer.BYTES;
     private static final int GUID_BYTES = 1 + 2 * Long.BYTES;
 
     /** Returns null if the value names no schema. */
-    static @Nullable NamedValue of(Catalog catalog, ByteBuffer value, byte @Nullable [] header) {
+    public static @Nullable NamedValue of(
+            Catalog catalog, ByteBuffer value, byte @Nullable [] header) {
         ByteBuffer in =
                 header == null || header.length == 0
                         ? value.slice()
@@ -48,7 +49,7 @@ record NamedValue(Set<Integer> ids, @Nullable String guid, ByteBuffer body) {
     }
 
     /** Returns the named schema if a subject has it, or any subject for null. */
-    @Nullable StoredSchema schemaIn(Catalog catalog, @Nullable String subject) {
+    public @Nullable StoredSchema schemaIn(Catalog catalog, @Nullable String subject) {
         for (int id : ids) {
             if (subject == null || catalog.subjectsOf(id).contains(subject)) {
                 return catalog.find(id);

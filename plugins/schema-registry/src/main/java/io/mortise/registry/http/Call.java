@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.registry.http;
 
-import static io.mortise.registry.store.RegistryException.INVALID_SUBJECT;
 import static io.mortise.registry.store.RegistryException.INVALID_VERSION;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.registry.store.Catalog;
 import io.mortise.registry.store.RegistryException;
+import io.mortise.registry.store.SubjectName;
 import io.mortise.registry.type.Json;
 
 import java.nio.ByteBuffer;
@@ -30,36 +30,13 @@ record Call(
         List<String> variables,
         Map<String, List<String>> query,
         ByteBuffer content) {
-    private static final int MAX_SUBJECT_LENGTH = 512;
-    private static final String DEFAULT_CONTEXT = ":.:";
-
     Catalog catalog() {
         return caller.catalog();
     }
 
     /** Returns the subject in the path, or {@link Catalog#GLOBAL} if the route has none. */
     String subject() {
-        return variables.isEmpty() ? Catalog.GLOBAL : subject(variables.getFirst());
-    }
-
-    static String subject(String given) {
-        String name =
-                given.startsWith(DEFAULT_CONTEXT)
-                        ? given.substring(DEFAULT_CONTEXT.length())
-                        : given;
-        if (name.startsWith(":.")) {
-            throw new RegistryException(
-                    INVALID_SUBJECT, "Contexts are not supported; use a tenant for each");
-        } else if (name.isEmpty()
-                || name.length() > MAX_SUBJECT_LENGTH
-                || name.chars().anyMatch(Character::isISOControl)) {
-            throw new RegistryException(
-                    INVALID_SUBJECT,
-                    "A subject must have 1 to "
-                            + MAX_SUBJECT_LENGTH
-                            + " characters, and no control character");
-        }
-        return name;
+        return variables.isEmpty() ? Catalog.GLOBAL : SubjectName.of(variables.getFirst());
     }
 
     /** Returns the version after the subject, which may be {@link Catalog#LATEST}. */

@@ -5,6 +5,7 @@ package io.mortise.registry.http;
 import io.mortise.registry.store.Catalog;
 import io.mortise.registry.store.RegistryException;
 import io.mortise.registry.store.Store;
+import io.mortise.registry.store.SubjectName;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.security.Operation;
@@ -39,11 +40,7 @@ record Caller(Principal principal, String host, ProtocolContext context, Store s
     }
 
     private static String resourceOf(String subject) {
-        int dash = subject.lastIndexOf('-');
-        if (dash > 0 && (subject.endsWith("-value") || subject.endsWith("-key"))) {
-            return subject.substring(0, dash);
-        }
-        return subject.equals(Catalog.GLOBAL) ? CLUSTER : subject;
+        return subject.equals(Catalog.GLOBAL) ? CLUSTER : SubjectName.topicOf(subject);
     }
 
     private boolean may(Operation operation, String subject) {

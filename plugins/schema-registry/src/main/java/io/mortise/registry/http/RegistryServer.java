@@ -5,9 +5,13 @@ package io.mortise.registry.http;
 import io.mortise.connections.ConnectionSet;
 import io.mortise.connections.http.HttpPipeline;
 import io.mortise.connections.http.RequestAggregator;
+import io.mortise.registry.copy.CopyLimits;
+import io.mortise.registry.copy.RegistryCopy;
 import io.mortise.registry.store.RegistryException;
 import io.mortise.registry.store.Store;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.connector.RemoteRegistry;
+import io.mortise.spi.connector.SchemaImporter;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.Protocol;
@@ -17,12 +21,14 @@ import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 
 /** The running registry. Thread-safe. */
-public final class RegistryServer implements Protocol, ConnectionAcceptor, TenantSettings {
+public final class RegistryServer
+        implements Protocol, ConnectionAcceptor, TenantSettings, SchemaImporter {
     private static final int MIN_REQUEST_BYTES = 1 << 10;
     private static final int MAX_REQUEST_BYTES = 16 << 20;
 
     private final ProtocolContext context;
     private final int maxRequestBytes;
+    private final CopyLimits limits;
     private final Store store;
     private final Routes routes = new Routes();
     private final HttpPipeline pipeline;
@@ -38,10 +44,12 @@ public final class RegistryServer implements Protocol, ConnectionAcceptor, Tenan
         }
         this.context = context;
         this.maxRequestBytes = (int) maxSchemaBytes;
+        this.limits =
+                new CopyLimits(maxRequestBytes, context.config().integer("maxBytesPerTenant"));
         this.store =
                 new Store(
                         context.definitions(),
-                        context.config().integer("maxBytesPerTenant"),
+                        limits.tenantBytes(),
                         () -> context.broker().lastLoss().leaderEpoch());
         this.pipeline =
                 new HttpPipeline(
@@ -75,6 +83,11 @@ public final class RegistryServer implements Protocol, ConnectionAcceptor, Tenan
                                 stages,
                                 context.scheduler()::execute));
         connections.add(channel, channel);
+    }
+
+    @Override
+    public Copy open(TenantId tenant, RemoteRegistry source) {
+        return new RegistryCopy(store, tenant, source, limits, context.clock());
     }
 
     @Override

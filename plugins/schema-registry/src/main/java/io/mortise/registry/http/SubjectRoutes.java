@@ -9,14 +9,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.registry.store.Candidate;
 import io.mortise.registry.store.Catalog;
-import io.mortise.registry.store.Reference;
+import io.mortise.registry.store.Declaration;
 import io.mortise.registry.store.Registrar;
 import io.mortise.registry.store.RegistryException;
 import io.mortise.registry.store.Schemas;
 import io.mortise.registry.store.SubjectVersion;
 import io.mortise.registry.store.Subjects;
 import io.mortise.registry.store.Version;
-import io.mortise.registry.type.SchemaType;
 import io.mortise.spi.security.Operation;
 
 import java.util.List;
@@ -132,41 +131,9 @@ final class SubjectRoutes {
     }
 
     private static Candidate candidate(Call call, JsonNode body) {
-        String type = body.path("schemaType").asText(SchemaType.AVRO.name());
-        if (!body.path("schema").isTextual()) {
-            throw new RegistryException(INVALID_SCHEMA, "The member 'schema' must be a string");
-        } else if (body.get("schema").asText().isEmpty()) {
-            throw new RegistryException(INVALID_SCHEMA, "Empty schema");
-        } else if (body.hasNonNull("references") && !body.get("references").isArray()) {
-            throw new RegistryException(INVALID_SCHEMA, "The member 'references' must be an array");
-        } else if (Stream.of(SchemaType.values()).noneMatch(it -> it.name().equals(type))) {
-            throw new RegistryException(
-                    INVALID_SCHEMA, "The schemaType must be AVRO, JSON or PROTOBUF");
-        } else if (body.path("ruleSet").valueStream().anyMatch(it -> !it.isEmpty())) {
-            throw new RegistryException(INVALID_SCHEMA, "A ruleSet is not supported");
-        }
-        List<Reference> references =
-                body.path("references").valueStream().map(SubjectRoutes::reference).toList();
-        references.forEach(it -> requireReadable(call, it.subject(), it.version()));
-        return new Schemas(call.catalog())
-                .candidate(
-                        SchemaType.valueOf(type),
-                        body.get("schema").asText(),
-                        references,
-                        body.path("metadata"));
-    }
-
-    private static Reference reference(JsonNode json) {
-        if (!json.path("name").isTextual()
-                || !json.path("subject").isTextual()
-                || json.path("version").asInt() == 0) {
-            throw new RegistryException(
-                    INVALID_SCHEMA, "A reference needs a name, a subject and a version");
-        }
-        return new Reference(
-                json.get("name").asText(),
-                Call.subject(json.get("subject").asText()),
-                json.get("version").asInt());
+        Declaration declared = Declaration.of(body);
+        declared.references().forEach(it -> requireReadable(call, it.subject(), it.version()));
+        return new Schemas(call.catalog()).candidate(declared, false);
     }
 
     private static Object lookUp(Call call) {

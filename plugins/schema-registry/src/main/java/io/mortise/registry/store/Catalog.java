@@ -92,6 +92,13 @@ public final class Catalog {
         }
     }
 
+    /** Returns a catalog with the same definitions, which does not follow later changes. */
+    Catalog copy() {
+        var copy = new Catalog();
+        definitions.forEach(copy::apply);
+        return copy;
+    }
+
     /** Returns the estimated heap of all definitions. */
     long bytes() {
         return bytes;

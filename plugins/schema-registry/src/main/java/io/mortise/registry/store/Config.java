@@ -13,12 +13,20 @@ public record Config(@Nullable Compatibility compatibilityLevel, @Nullable Boole
     public static final Config DEFAULT = new Config(Compatibility.BACKWARD, null);
 
     static Config parse(String text) {
-        JsonNode json = Json.read(text);
+        return of(Json.read(text));
+    }
+
+    /**
+     * Reads the form of {@link #json}.
+     *
+     * @throws IllegalArgumentException if the level is unknown
+     */
+    public static Config of(JsonNode json) {
         return new Config(
-                json.has("compatibilityLevel")
+                json.hasNonNull("compatibilityLevel")
                         ? Compatibility.valueOf(json.get("compatibilityLevel").asText())
                         : null,
-                json.has("normalize") ? json.get("normalize").asBoolean() : null);
+                json.hasNonNull("normalize") ? json.get("normalize").asBoolean() : null);
     }
 
     /** Returns the form of the API, which is also stored. */

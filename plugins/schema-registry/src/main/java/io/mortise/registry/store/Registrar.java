@@ -18,10 +18,17 @@ import java.util.List;
  * so a crash leaves at most an unused id.
  */
 public final class Registrar {
-    private static final int MAX_VERSIONS = 10_000;
+    public static final int MAX_VERSIONS = 10_000;
 
     /** The ids that are skipped after a restore, because clients may have cached lost ones. */
     private static final int LOST_IDS = 100_000;
+
+    /**
+     * The ids that stay unused after a copied one. The source goes on to issue them, so a schema
+     * that is registered here meanwhile must not get one. This exceeds what a restored source
+     * skips.
+     */
+    private static final int IDS_OF_SOURCE = 1_000_000;
 
     /**
      * What a request asks for besides its schema.
@@ -65,12 +72,7 @@ public final class Registrar {
                             : "Subject '" + subject + "' is not in import mode");
         }
         List<Version> all = new ArrayList<>(catalog.versions(subject, true));
-        if (all.size() >= MAX_VERSIONS
-                || (!all.isEmpty() && all.getLast().number() == Integer.MAX_VALUE)) {
-            throw new RegistryException(
-                    TOO_LARGE,
-                    "A subject has at most " + MAX_VERSIONS + " versions. Delete some permanently");
-        }
+        requireFurtherVersion(all);
         int next = all.isEmpty() ? 1 : all.getLast().number() + 1;
         int number = wish.version() > 0 ? wish.version() : next;
         for (Version taken : all) {
@@ -83,17 +85,51 @@ public final class Registrar {
                     INVALID_SCHEMA,
                     "The next version of the subject is " + next + ", not " + number);
         }
-        change.requireRoom(
-                Catalog.SUBJECT + subject, change.watch(Catalog.SUBJECT + subject) + " " + number);
+        requireRoom(number);
         var added =
                 new Version(
                         number,
-                        imports ? importSchema(candidate, wish) : addSchema(candidate, wish),
+                        imports ? importSchema(candidate, wish, 0) : addSchema(candidate, wish),
                         false);
+        add(all, added);
+        return new Result(added, true);
+    }
+
+    /** Adds a version of another registry in any writable mode, or finds its earlier copy. */
+    Result copy(Candidate candidate, Wish wish, boolean deleted) {
+        List<Version> all = new ArrayList<>(catalog.versions(subject, true));
+        for (Version taken : all) {
+            if (taken.number() == wish.version()) {
+                return new Result(importedAgain(taken, candidate, wish), false);
+            }
+        }
+        versions.requireWritable();
+        requireFurtherVersion(all);
+        requireRoom(wish.version());
+        var added =
+                new Version(wish.version(), importSchema(candidate, wish, IDS_OF_SOURCE), deleted);
+        add(all, added);
+        return new Result(added, true);
+    }
+
+    private static void requireFurtherVersion(List<Version> all) {
+        if (all.size() >= MAX_VERSIONS
+                || (!all.isEmpty() && all.getLast().number() == Integer.MAX_VALUE)) {
+            throw new RegistryException(
+                    TOO_LARGE,
+                    "A subject has at most " + MAX_VERSIONS + " versions. Delete some permanently");
+        }
+    }
+
+    private void requireRoom(int number) {
+        change.requireRoom(
+                Catalog.SUBJECT + subject, change.watch(Catalog.SUBJECT + subject) + " " + number);
+    }
+
+    private void add(List<Version> all, Version added) {
         all.add(added);
         all.sort(Comparator.comparingInt(Version::number));
         versions.store(all);
-        return new Result(added, true);
     }
 
     private static boolean isWished(Version version, Wish wish) {
@@ -120,21 +156,23 @@ public final class Registrar {
                             .formatted(subject, schemas.level(subject), String.join("; ", faults)));
         }
         List<Integer> equal = schemas.equalIds(subject, candidate, wish.normalize());
-        return equal.isEmpty() ? store(nextId(), candidate.definition(null)) : equal.getFirst();
+        return equal.isEmpty() ? store(nextId(), candidate.definition(null), 0) : equal.getFirst();
     }
 
-    private int importSchema(Candidate candidate, Wish wish) {
+    private int importSchema(Candidate candidate, Wish wish, int skipped) {
         if (catalog.find(wish.id()) == null) {
             if (wish.guid() != null
                     && !catalog.idsOf(candidate, true).containsAll(catalog.idsOf(wish.guid()))) {
                 throw new RegistryException(
                         NOT_PERMITTED, "Another schema has the GUID " + wish.guid());
             }
-            return store(wish.id(), candidate.definition(wish.guid()));
+            return store(wish.id(), candidate.definition(wish.guid()), skipped);
         } else if (!catalog.idsOf(candidate, true).contains(wish.id())) {
             throw new RegistryException(
                     NOT_PERMITTED,
-                    "Overwrite new schema with id " + wish.id() + " is not permitted.");
+                    "Overwrite new schema with id "
+                            + wish.id()
+                            + " is not permitted. Another schema has that id");
         }
         return wish.id();
     }
@@ -147,12 +185,13 @@ public final class Registrar {
                 + (long) LOST_IDS * (Integer.parseInt(parts[1]) == change.lostEpoch() ? 0 : 1);
     }
 
-    private int store(long id, String definition) {
+    private int store(long id, String definition, int skipped) {
         if (id > Integer.MAX_VALUE) {
             throw new RegistryException(TOO_LARGE, "All schema ids are used");
         }
         change.requireRoom(Catalog.SCHEMA + id, definition);
-        change.put(Catalog.NEXT_ID, Math.max(id + 1, nextId()) + " " + change.lostEpoch());
+        long after = id + 1 + Math.min(skipped, (Integer.MAX_VALUE - id) / 2);
+        change.put(Catalog.NEXT_ID, Math.max(after, nextId()) + " " + change.lostEpoch());
         change.put(Catalog.SCHEMA + id, definition);
         return (int) id;
     }

@@ -4,8 +4,6 @@ package io.mortise.registry.store;
 
 import static io.mortise.registry.store.RegistryException.INVALID_SCHEMA;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import io.mortise.registry.type.SchemaType;
 import io.mortise.schemas.RegisteredSchema;
 
@@ -25,20 +23,25 @@ public record Schemas(Catalog catalog) {
     private static final int MAX_REFERENCED_CHARACTERS = 16 << 20;
     private static final int MAX_FAULTS = 100;
 
-    /** Parses a schema from a request. A reference to the latest version is given its number. */
-    public Candidate candidate(
-            SchemaType type, String text, List<Reference> references, JsonNode metadata) {
+    /**
+     * Parses a schema. A reference to the latest version is given its number.
+     *
+     * @param withDeleted true if it may refer to soft-deleted versions
+     */
+    public Candidate candidate(Declaration declared, boolean withDeleted) {
+        SchemaType type = declared.type();
         try {
             List<Reference> fixed =
-                    references.stream()
+                    declared.references().stream()
                             .map(
                                     it ->
                                             new Reference(
                                                     it.name(),
                                                     it.subject(),
-                                                    referenced(it, false).number()))
+                                                    referenced(it, withDeleted).number()))
                             .toList();
-            return new Candidate(type, type.parse(source(text, fixed)), fixed, metadata);
+            return new Candidate(
+                    type, type.parse(source(declared.text(), fixed)), fixed, declared.metadata());
         } catch (RuntimeException | StackOverflowError e) {
             // The libraries refuse invalid schemas with many kinds of exceptions.
             throw new RegistryException(

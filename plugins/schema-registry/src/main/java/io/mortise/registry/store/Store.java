@@ -53,7 +53,7 @@ public final class Store implements AutoCloseable {
         try {
             for (int i = 0; i < MAX_ATTEMPTS; i++) {
                 try {
-                    return change.apply(new Change(tenant));
+                    return change.apply(new Change(tenant, catalog(tenant), null));
                 } catch (Outdated _) {
                     // The catalog has the other writer's change now.
                 }
@@ -90,17 +90,39 @@ public final class Store implements AutoCloseable {
         private static final long serialVersionUID = 1;
     }
 
+    /** A definition to store, or to remove if its text is null. */
+    record Write(String name, @Nullable String text) {}
+
     /** One attempt to change a catalog. */
     public final class Change {
         private final TenantId tenant;
-        private final Map<String, @Nullable String> expected = new HashMap<>();
+        private final Catalog catalog;
 
-        private Change(TenantId tenant) {
+        /** Null unless this is a {@link #trial}. */
+        private final @Nullable List<Write> writes;
+
+        private final Map<String, @Nullable String> expected = new HashMap<>();
+        private boolean hasSnapshot;
+
+        private Change(TenantId tenant, Catalog catalog, @Nullable List<Write> writes) {
             this.tenant = tenant;
+            this.catalog = catalog;
+            this.writes = writes;
+        }
+
+        /**
+         * Returns a change of a copy of the catalog, which only collects its writes. This change
+         * then watches all definitions, including those that do not exist.
+         */
+        Change trial(List<Write> collected) {
+            Catalog copy = catalog.copy();
+            copy.definitionNames().forEach(it -> expected.putIfAbsent(it, copy.definition(it)));
+            hasSnapshot = true;
+            return new Change(tenant, copy, collected);
         }
 
         Catalog catalog() {
-            return Store.this.catalog(tenant);
+            return catalog;
         }
 
         int lostEpoch() {
@@ -109,7 +131,7 @@ public final class Store implements AutoCloseable {
 
         /** Reads a definition. A later {@link #put} repeats the attempt if it has changed since. */
         @Nullable String watch(String name) {
-            if (!expected.containsKey(name)) {
+            if (!hasSnapshot && !expected.containsKey(name)) {
                 expected.put(name, catalog().definition(name));
             }
             return expected.get(name);
@@ -128,6 +150,12 @@ public final class Store implements AutoCloseable {
 
         /** Stores or removes a definition, and returns when that is durable. */
         void put(String name, @Nullable String text) {
+            if (writes != null) {
+                writes.add(new Write(name, text));
+                catalog.apply(name, text);
+                expected.put(name, text);
+                return;
+            }
             try {
                 if (!definitions
                         .replace(tenant.name() + "/" + name, watch(name), text)

@@ -91,6 +91,15 @@ public final class Subjects {
         return version.number();
     }
 
+    /** Follows a soft deletion in another registry, which has already checked the references. */
+    void markDeleted(Version version) {
+        requireWritable();
+        store(
+                catalog.versions(subject, true).stream()
+                        .map(it -> it.equals(version) ? it.softDeleted() : it)
+                        .toList());
+    }
+
     private void delete(List<Version> versions, boolean permanently) {
         requireWritable();
         Set<Integer> numbers = versions.stream().map(Version::number).collect(Collectors.toSet());

@@ -8,9 +8,11 @@ import io.mortise.kernel.connector.link.LinkFinding.Kind;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
+import io.mortise.spi.connector.RemoteRegistry;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -119,6 +121,27 @@ final class LinkCheck {
         }
         topics.addMissed();
         groups.addUnread();
+        if (copies && !quick && !linked.isEmpty()) {
+            syncSchemas();
+        }
+    }
+
+    /** Copies the schemas that no record has named yet, which applications may still look up. */
+    private void syncSchemas() {
+        RemoteRegistry registry = link.schemaRegistry();
+        if (registry == null) {
+            return;
+        }
+        try (var copy = links.schemaImporter().open(link.group().definition().tenant(), registry)) {
+            copy.copyAll(false);
+            List<String> problems = copy.problems();
+            // Each is counted, so that a confirmation does not cover a later one.
+            for (int i = 0; i < problems.size(); i++) {
+                findings.ofPartition(Kind.SCHEMAS_NOT_COPIED, "", i, problems.get(i), 0);
+            }
+        } catch (RefusedException e) {
+            findings.ofLink(Kind.SCHEMAS_NOT_COPIED, e.refusal().message());
+        }
     }
 
     private void syncGroups() {

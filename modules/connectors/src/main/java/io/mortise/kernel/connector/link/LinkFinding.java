@@ -40,6 +40,10 @@ public record LinkFinding(
         MISSED_DELETIONS(
                 "Verify the link, and delete the topic here if a key differs", PROMOTE, DELETE),
         MISSED_RECORDS("Neither side has these records any more"),
+        SCHEMAS_NOT_COPIED(
+                "Restore the connection to that registry, or delete the conflicting subject here",
+                PROMOTE,
+                DELETE),
         GROUP_NOT_LINKED(
                 "Add the group to source.groups, or delete it in the source",
                 SYNC,

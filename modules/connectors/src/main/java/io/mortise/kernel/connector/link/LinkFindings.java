@@ -74,7 +74,14 @@ final class LinkFindings {
                 subject.topic,
                 subject.group,
                 cases.getFirst().message
-                        + (others == 0 ? "" : " (further partitions like it: " + others + ")"),
+                        + (others == 0
+                                ? ""
+                                : " (further %s like it: %d)"
+                                        .formatted(
+                                                subject.kind == Kind.SCHEMAS_NOT_COPIED
+                                                        ? "subjects"
+                                                        : "partitions",
+                                                others)),
                 records,
                 // The lag of a growing topic changes constantly, so a confirmation does not bound
                 // it.

@@ -14,6 +14,7 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.LinkRemote;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
+import io.mortise.spi.connector.RemoteRegistry;
 import io.mortise.spi.connector.Settings;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -132,6 +134,16 @@ final class LinkHandle implements AutoCloseable {
     /** Returns the names and prefixes of groups in the link's settings. */
     List<String> groupPatterns() {
         return PluginCall.call(group, () -> connector.groups(group.settings().connector()));
+    }
+
+    /** Returns the schema registry in the link's settings, or null. */
+    @Nullable RemoteRegistry schemaRegistry() {
+        return PluginCall.call(
+                        group,
+                        () ->
+                                Optional.ofNullable(
+                                        connector.schemaRegistry(group.settings().connector())))
+                .orElse(null);
     }
 
     /** Returns a filter for the groups in the link's settings. */

@@ -9,6 +9,7 @@ import io.mortise.kernel.connector.TaskCounts;
 import io.mortise.kernel.connector.TaskGroup;
 import io.mortise.kernel.connector.TaskThread;
 import io.mortise.kernel.partition.LinkedPartition;
+import io.mortise.kernel.partition.settings.LinkOwner;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -18,6 +19,7 @@ import io.mortise.spi.connector.LinkTask;
 import io.mortise.spi.connector.LinkTask.Range;
 import io.mortise.spi.connector.LinkTask.RemoteTopic;
 import io.mortise.spi.connector.LinkTask.Span;
+import io.mortise.spi.connector.RemoteRegistry;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
@@ -66,6 +68,10 @@ final class LinkWork implements LinkTasks.Copy {
     private final LinkGroups groups;
     private final Registration registration;
     private final Links links;
+
+    /** Null unless the link copies a schema registry. */
+    private final @Nullable LinkSchemas schemas;
+
     private final SourceReading ends;
     private final SourceTombstones tombstones = new SourceTombstones();
     private final OpenTransactions transactions = new OpenTransactions();
@@ -77,6 +83,10 @@ final class LinkWork implements LinkTasks.Copy {
     private volatile Map<String, LastKnown> unavailable = Map.of();
 
     private List<String> topicWarnings = List.of();
+
+    /** True if this task makes the passes over the source's schema registry. */
+    private boolean followsRegistry;
+
     private @Nullable LinkStore store;
     private @Nullable PromotedTopics promoted;
 
@@ -101,6 +111,8 @@ final class LinkWork implements LinkTasks.Copy {
         this.links = links;
         this.ends = new SourceReading(context.plugin().clock());
         this.groups = new LinkGroups(group, context, links, connector.groups(context.settings()));
+        RemoteRegistry registry = connector.schemaRegistry(context.settings());
+        this.schemas = registry == null ? null : new LinkSchemas(group, links, registry);
         this.task = connector.task(context);
         String compression = connector.compression(context.settings());
         this.batches =
@@ -201,6 +213,7 @@ final class LinkWork implements LinkTasks.Copy {
         unavailable = omitted;
         ends.succeeded();
         topicWarnings = warnings;
+        followsRegistry = schemas != null && context.index() == 0 && !isFullyPromoted();
         thread.call(
                 () -> {
                     store().write(tombstones.refresh(pairs, resumed, store().all(), beforeMillis));
@@ -209,6 +222,15 @@ final class LinkWork implements LinkTasks.Copy {
                     return true;
                 });
         thread.call(() -> promoted().refresh(remotes));
+    }
+
+    /** Returns true if the link has promoted topics, and no task has another one to copy. */
+    private boolean isFullyPromoted() {
+        Set<String> names = Promotion.all(store().all()).keySet();
+        return !names.isEmpty()
+                && group.services().topics().all(group.definition().tenant()).stream()
+                        .filter(it -> context.connector().equals(LinkOwner.of(it)))
+                        .allMatch(it -> names.contains(it.name()));
     }
 
     private Set<String> topicsWithoutId() {
@@ -326,6 +348,7 @@ final class LinkWork implements LinkTasks.Copy {
         List<SourceRecord> records = thread.call(task::poll);
         List<Span> spans = thread.call(task::spans);
         group.checkAuthor();
+        List<String> schemaWarnings = copySchemas(records);
         thread.call(() -> write(records, spans));
         counts.written(records.size());
         thread.call(() -> groups.follow(task, logs));
@@ -335,6 +358,7 @@ final class LinkWork implements LinkTasks.Copy {
                                 promoted().warnings(),
                                 thread.call(task::warnings),
                                 topicWarnings,
+                                schemaWarnings,
                                 tombstones.warnings(),
                                 groups.warnings())
                         .flatMap(List::stream)
@@ -344,6 +368,21 @@ final class LinkWork implements LinkTasks.Copy {
                 && nanoTime() - beforeNanos < TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS)) {
             thread.await(IDLE_MILLIS);
         }
+    }
+
+    /** Copies the schemas that must be here before some records, and returns the warnings. */
+    private List<String> copySchemas(List<SourceRecord> records) throws Exception {
+        LinkSchemas copied = schemas;
+        if (copied == null) {
+            return List.of();
+        }
+        thread.call(() -> copied.copyFor(records));
+        if (followsRegistry) {
+            copied.follow();
+        } else {
+            copied.stopFollowing();
+        }
+        return copied.warnings();
     }
 
     private boolean write(List<SourceRecord> records, List<Span> spans)
@@ -393,6 +432,9 @@ final class LinkWork implements LinkTasks.Copy {
     @Override
     public void close() {
         registration.close();
+        if (schemas != null) {
+            schemas.close();
+        }
         task.close();
     }
 }

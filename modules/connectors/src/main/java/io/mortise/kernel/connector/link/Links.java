@@ -13,12 +13,14 @@ import io.mortise.spi.Remedy;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkConnector;
+import io.mortise.spi.connector.SchemaImporter;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.protocol.ConsumerGroupImports;
 import io.mortise.spi.protocol.ConsumerGroupImports.ExportedGroup;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,7 @@ public final class Links implements LinkTasks {
     private static final long LOAD_PAUSE_MILLIS = 100;
 
     private final Supplier<@Nullable ConsumerGroupImports> imports;
+    private final Supplier<Collection<SchemaImporter>> schemaImporters;
     private final Function<Topic, CompletionStage<Long>> heldCounts;
     private final Map<LinkGroups, String> running = new ConcurrentHashMap<>();
 
@@ -65,11 +68,14 @@ public final class Links implements LinkTasks {
      * Creates the registry.
      *
      * @param imports supplies the protocol that has the groups, or null while it is not running
+     * @param schemaImporters supplies the running protocols that store schemas
      * @param heldCounts counts the delayed and uncommitted messages that are held for a topic
      */
     public Links(
             Supplier<@Nullable ConsumerGroupImports> imports,
+            Supplier<Collection<SchemaImporter>> schemaImporters,
             Function<Topic, CompletionStage<Long>> heldCounts) {
+        this.schemaImporters = schemaImporters;
         this.imports = imports;
         this.heldCounts = heldCounts;
     }
@@ -87,6 +93,18 @@ public final class Links implements LinkTasks {
     /** Returns the number of messages that are held for a topic, outside its log. Blocks. */
     long heldCount(Topic topic) throws InterruptedException {
         return TaskGroup.await(heldCounts.apply(topic));
+    }
+
+    /** Returns the protocol that stores schemas, or refuses while it is not running. */
+    SchemaImporter schemaImporter() {
+        Collection<SchemaImporter> found = schemaImporters.get();
+        if (found.isEmpty()) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "the link copies a schema registry, but the plugin schema-registry is not"
+                            + " running");
+        }
+        return found.iterator().next();
     }
 
     @Nullable ConsumerGroupImports imports() {

@@ -37,6 +37,7 @@ import io.mortise.kernel.security.CopyFreeTopics;
 import io.mortise.kernel.stream.NodeStream;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Registration;
+import io.mortise.spi.connector.SchemaImporter;
 import io.mortise.spi.protocol.ConsumerGroupImports;
 
 import org.jspecify.annotations.Nullable;
@@ -169,6 +170,7 @@ public final class ConnectorService implements NodeService {
 
         return new Links(
                 () -> node.protocols().with(ConsumerGroupImports.class).get("kafka"),
+                () -> node.protocols().with(SchemaImporter.class).values(),
                 node.held()::count);
     }
 

@@ -54,6 +54,11 @@ record RequiredRights(
                             "the groups '%s' need 'alter' on the cluster: name them one by one"
                                     ::formatted)
                     .forEach(administration::add);
+            if (catalog.copiesSchemas(connector)) {
+                administration.add(
+                        "a copy of a schema registry can change any subject, so it needs 'alter' on"
+                                + " the cluster");
+            }
             if (catalog.trustsSource(connector)) {
                 administration.add(
                         "a trusted source can name any publisher, so it needs 'alter' on the"

@@ -1,0 +1,7 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+/** Copies subjects with their ids from another registry. */
+@NullMarked
+package io.mortise.registry.copy;
+
+import org.jspecify.annotations.NullMarked;

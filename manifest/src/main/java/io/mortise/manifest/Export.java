@@ -61,12 +61,18 @@ public final class Export {
                 }
             } catch (ApiException refused) {
                 // These two need a right on the broker, which the owner of a few topics lacks.
-                if (refused.status() != 403
-                        || !(kind instanceof PolicyKind || kind instanceof TenantKind)) {
+                boolean lacksRight =
+                        refused.status() == 403
+                                && (kind instanceof PolicyKind || kind instanceof TenantKind);
+                if (!lacksRight
+                        && !(kind instanceof SubjectKind && SubjectKind.isOmittedAfter(refused))) {
                     throw refused;
                 }
                 warnings.add(kind.section() + " are not exported: " + refused.getMessage());
             }
+        }
+        if (document.path(SubjectKind.INSTANCE.section()).isEmpty()) {
+            document.remove(SubjectKind.INSTANCE.section());
         }
         List<String> partial =
                 partialSections(scope, caller).stream().filter(document::has).toList();

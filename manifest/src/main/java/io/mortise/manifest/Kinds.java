@@ -20,7 +20,8 @@ final class Kinds {
                     PolicyKind.OF_OPERATORS,
                     UserKind.INSTANCE,
                     RuleKind.INSTANCE,
-                    ConnectorKind.INSTANCE);
+                    ConnectorKind.INSTANCE,
+                    SubjectKind.INSTANCE);
 
     private Kinds() {}
 

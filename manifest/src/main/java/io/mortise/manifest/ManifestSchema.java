@@ -57,6 +57,7 @@ public final class ManifestSchema {
             case COUNT -> schema.put("type", "integer").put("minimum", 1);
             case INTEGER -> schema.put("type", "integer");
             case TABLE -> schema.put("type", "object");
+            case LIST -> schema.put("type", "array").set("items", object(field.members()));
             case FLAG -> schema.put("type", "boolean");
             case TEXTS -> schema.put("type", "array").set("items", text());
             case SETTINGS -> {

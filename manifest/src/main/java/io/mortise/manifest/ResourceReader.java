@@ -91,6 +91,7 @@ final class ResourceReader {
     private JsonNode convert(Field field, Value value, Place place) {
         return switch (field.type()) {
             case TEXTS -> texts(value, place);
+            case LIST -> items(field, value, place);
             case TABLE -> {
                 if (value instanceof Value.Mapping mapping) {
                     mapping.entries()
@@ -157,6 +158,19 @@ final class ResourceReader {
                     place.problem(value instanceof Value.Scalar ? NO_VALUE : "must be one value"));
         }
         return text;
+    }
+
+    private JsonNode items(Field field, Value value, Place place) {
+        if (!(value instanceof Value.Sequence list)) {
+            return invalid(place, "must be a list; write [] for none");
+        }
+        ArrayNode items = JSON.arrayNode();
+        for (Value item : list.items()) {
+            Resource read =
+                    read(item, place.item(items.size(), item.line()), field.members(), problems);
+            items.add(read == null ? JSON.nullNode() : read.toJson());
+        }
+        return items;
     }
 
     private JsonNode texts(Value value, Place place) {

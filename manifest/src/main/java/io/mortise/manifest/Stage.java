@@ -9,6 +9,8 @@ package io.mortise.manifest;
  */
 enum Stage {
     TENANTS,
+    /** Before the topics, which refuse all values until their subjects exist. */
+    SUBJECTS,
     TOPICS,
     EXCHANGES_AND_QUEUES,
     BINDINGS,

@@ -411,6 +411,13 @@ class OpenApiTest {
     private static void schemas() {
         int port = api.broker().port("schema-registry");
         api.post("/schemas/import", "{'url': 'http://127.0.0.1:%d'}".formatted(port));
+        String subjects =
+                "[{'name': 's', 'compatibility': 'full', 'versions': [{'version': 1, 'id': 7,"
+                        + " 'schemaType': 'json', 'schema': '{}'}]}]";
+        api.post("/subjects/validate", subjects);
+        api.post("/subjects", subjects);
+        api.call(400, "POST", "/subjects", subjects.replace("7", "8"));
+        api.get("/subjects");
     }
 
     private static void topology() {

@@ -63,8 +63,8 @@ final class RegistryClient implements AutoCloseable {
                     "Authorization",
                     "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
         }
-        if (headers.length > 0) {
-            builder.headers(headers);
+        for (int i = 0; i < headers.length; i += 2) {
+            builder.setHeader(headers[i], headers[i + 1]);
         }
         return http.send(builder.build(), BodyHandlers.ofString());
     }

@@ -306,6 +306,11 @@ public final class AdminCall {
             this.node = node;
         }
 
+        /** Returns the whole object as JSON text. */
+        public String json() {
+            return node.toString();
+        }
+
         private List<String> names() {
             List<String> names = new ArrayList<>();
             node.fieldNames().forEachRemaining(names::add);

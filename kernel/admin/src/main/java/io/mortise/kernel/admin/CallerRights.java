@@ -199,7 +199,7 @@ public final class CallerRights {
      *
      * @param name the name of a CLUSTER resource
      */
-    boolean allowInTenant(TenantId tenant, Operation operation, String name) {
+    public boolean allowInTenant(TenantId tenant, Operation operation, String name) {
         return isConfined()
                 ? tenant.equals(ownTenant())
                         && allow(caller.principal(), operation, ResourceType.CLUSTER, name)

@@ -58,6 +58,7 @@ public final class RequestAudit {
                     "/api/v1/users/validate",
                     "/api/v1/rules/validate",
                     "/api/v1/tenants/validate",
+                    "/api/v1/subjects/validate",
                     "/api/v1/connectors/validate",
                     PLUGINS + "/verify");
     private static final Set<String> SECRETS =

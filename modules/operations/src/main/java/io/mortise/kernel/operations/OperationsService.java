@@ -123,6 +123,7 @@ public final class OperationsService implements LoadService {
         QueueRemovalRoutes.add(admin, topics, node.queues(), browser, protocols, roomLocks);
         QueueImportRoute.add(admin, node.queues(), protocols, roomLocks);
         SchemaImportRoute.add(admin, protocols);
+        SubjectRoutes.add(admin, protocols, core.plugins()::isInstalled);
         QueueRoutes.add(
                 admin, node.queues(), topics, browser, protocols, measured, watching.queues());
     }

@@ -1025,6 +1025,55 @@ paths:
                   obstacle: {type: string, description: Why no further message can be moved now. Absent if nothing prevents it}
         default: {$ref: '#/components/responses/Refused'}
 
+  /subjects:
+    get:
+      operationId: listSubjects
+      tags: [schemas]
+      summary: List the subjects with their schemas, as a manifest has them
+      description: Has those whose topics the caller may `describe`. It is refused above 4 MB, and with 404 if the plugin schema-registry is not installed.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: prefix, in: query, schema: {type: string}, description: The start of the names}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [subjects]
+                properties:
+                  subjects: {type: array, items: {$ref: '#/components/schemas/Subject'}}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: declareSubjects
+      x-discards: never
+      tags: [schemas]
+      summary: Add versions with their ids, and set compatibility levels
+      description: Stores nothing if any subject is refused. Needs the rights that the registry's own API needs for each change.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Subject'}}}}
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/SubjectResults'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /subjects/validate:
+    post:
+      operationId: validateSubjects
+      x-discards: never
+      tags: [schemas]
+      summary: Check subjects without storing them
+      description: Returns the changes or the error of each subject.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Subject'}}}}
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/SubjectResults'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
   /schemas/import:
     post:
       operationId: importSchemas
@@ -1440,6 +1489,58 @@ components:
               changed: {type: boolean, description: 'False if the object existed as given or, for a deletion, did not exist'}
               loss: {$ref: '#/components/schemas/Loss'}
   schemas:
+    Subject:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string, description: '`__GLOBAL` for the config of the whole registry'}
+        compatibility: {type: string, enum: [none, backward, backward_transitive, forward, forward_transitive, full, full_transitive]}
+        normalize: {type: boolean}
+        versions:
+          type: array
+          items:
+            type: object
+            required: [version, id, schema]
+            properties:
+              version: {type: integer, minimum: 1}
+              id: {type: integer, minimum: 1}
+              deleted: {type: boolean, description: True for a soft-deleted version}
+              guid: {type: string}
+              schemaType: {type: string, enum: [avro, json, protobuf]}
+              references:
+                type: array
+                items:
+                  type: object
+                  required: [name, subject, version]
+                  properties:
+                    name: {type: string}
+                    subject: {type: string}
+                    version: {type: integer}
+              metadata: {type: object, additionalProperties: true}
+              schema: {type: string}
+            additionalProperties: false
+      additionalProperties: false
+    SubjectResults:
+      type: object
+      required: [results]
+      properties:
+        results:
+          type: array
+          description: 'One for each subject, in the same order'
+          items:
+            type: object
+            required: [created, changes, errors]
+            properties:
+              created: {type: boolean, description: True if the subject is new}
+              changes: {type: array, items: {type: string}}
+              errors:
+                type: array
+                items:
+                  type: object
+                  required: [field, message]
+                  properties:
+                    field: {type: string}
+                    message: {type: string}
     ProfileView:
       type: object
       description: Values are numbers of samples, or estimated bytes for `allocation`

@@ -2,15 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.registry.http;
 
+import static io.mortise.registry.store.SubjectName.resourceOf;
+import static io.mortise.registry.store.SubjectName.resourceTypeOf;
+
 import io.mortise.registry.store.Catalog;
 import io.mortise.registry.store.RegistryException;
 import io.mortise.registry.store.Store;
-import io.mortise.registry.store.SubjectName;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
-import io.mortise.spi.security.ResourceType;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,8 +26,6 @@ import java.util.function.Function;
  * to the topic {@code T}, and to any other subject those to a topic of the same name.
  */
 record Caller(Principal principal, String host, ProtocolContext context, Store store) {
-    private static final String CLUSTER = "kafka-cluster";
-
     Catalog catalog() {
         return store.catalog(principal.tenant());
     }
@@ -35,18 +34,10 @@ record Caller(Principal principal, String host, ProtocolContext context, Store s
         return store.change(principal.tenant(), change);
     }
 
-    private static ResourceType typeOf(String subject) {
-        return subject.equals(Catalog.GLOBAL) ? ResourceType.CLUSTER : ResourceType.TOPIC;
-    }
-
-    private static String resourceOf(String subject) {
-        return subject.equals(Catalog.GLOBAL) ? CLUSTER : SubjectName.topicOf(subject);
-    }
-
     private boolean may(Operation operation, String subject) {
         return context.broker()
                 .security()
-                .allowed(principal, host, operation, typeOf(subject), resourceOf(subject));
+                .allowed(principal, host, operation, resourceTypeOf(subject), resourceOf(subject));
     }
 
     boolean maySee(String subject) {
@@ -74,14 +65,19 @@ record Caller(Principal principal, String host, ProtocolContext context, Store s
         if (!may(operation, subject)) {
             context.broker()
                     .security()
-                    .refused(principal, host, operation, typeOf(subject), resourceOf(subject));
+                    .refused(
+                            principal,
+                            host,
+                            operation,
+                            resourceTypeOf(subject),
+                            resourceOf(subject));
             throw new RegistryException(
                     RegistryException.DENIED,
                     "User '%s' lacks the right %s on %s '%s'"
                             .formatted(
                                     principal.name(),
                                     operation,
-                                    typeOf(subject),
+                                    resourceTypeOf(subject),
                                     resourceOf(subject)));
         }
     }

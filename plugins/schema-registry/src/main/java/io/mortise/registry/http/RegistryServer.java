@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.registry.http;
 
+import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.connections.ConnectionSet;
 import io.mortise.connections.http.HttpPipeline;
 import io.mortise.connections.http.RequestAggregator;
 import io.mortise.registry.copy.CopyLimits;
+import io.mortise.registry.copy.ManifestSubjects;
 import io.mortise.registry.copy.RegistryCopy;
 import io.mortise.registry.store.RegistryException;
 import io.mortise.registry.store.Store;
@@ -16,13 +18,16 @@ import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.ProtocolSubjects;
 import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 
+import java.util.List;
+
 /** The running registry. Thread-safe. */
 public final class RegistryServer
-        implements Protocol, ConnectionAcceptor, TenantSettings, SchemaImporter {
+        implements Protocol, ConnectionAcceptor, TenantSettings, SchemaImporter, ProtocolSubjects, TenantRestrictions {
     private static final int MIN_REQUEST_BYTES = 1 << 10;
     private static final int MAX_REQUEST_BYTES = 16 << 20;
 
@@ -88,6 +93,24 @@ public final class RegistryServer
     @Override
     public Copy open(TenantId tenant, RemoteRegistry source) {
         return new RegistryCopy(store, tenant, source, limits, context.clock());
+    }
+
+    @Override
+    public List<String> exportSubjects(TenantId tenant, String prefix, Rights rights) {
+        return new ManifestSubjects(store, limits, tenant, rights).export(prefix);
+    }
+
+    @Override
+    public List<Declared> declareSubjects(
+            TenantId tenant, List<String> subjects, boolean dryRun, Rights rights) {
+        return new ManifestSubjects(store, limits, tenant, rights).declare(subjects, dryRun);
+    }
+
+    @Override
+    public List<String> restrictions(TenantId tenant) {
+        return store.catalog(tenant).hasRestrictingMode()
+                ? List.of("the modes of the schema registry")
+                : List.of();
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -169,6 +170,17 @@ public final class Catalog {
         return subjects.navigableKeySet();
     }
 
+    /**
+     * Returns the {@link #subjects}, and those that have only a config, such as {@link #GLOBAL}.
+     */
+    public NavigableSet<String> subjectsAndConfigs() {
+        NavigableSet<String> names = new TreeSet<>(subjects.keySet());
+        definitions.keySet().stream()
+                .filter(it -> it.startsWith(CONFIG))
+                .forEach(it -> names.add(it.substring(CONFIG.length())));
+        return names;
+    }
+
     /** Returns a subject's versions in ascending order, which are none if it does not exist. */
     public List<Version> versions(String subject, boolean withDeleted) {
         List<Version> all = subjects.getOrDefault(subject, List.of());
@@ -222,6 +234,13 @@ public final class Catalog {
     public @Nullable Mode ownMode(String subject) {
         String text = definitions.get(MODE + subject);
         return text == null ? null : Mode.valueOf(text);
+    }
+
+    /** Returns true if a mode refuses ordinary registrations in any subject. */
+    public boolean hasRestrictingMode() {
+        return definitions.entrySet().stream()
+                .filter(it -> it.getKey().startsWith(MODE))
+                .anyMatch(it -> Mode.valueOf(it.getValue()) != Mode.READWRITE);
     }
 
     /** Returns the mode that applies to a subject. */

@@ -126,7 +126,8 @@ public final class Importer {
                     .forEachEntry(
                             (key, value) -> {
                                 if (!value.equals(before.json().get(key))) {
-                                    String detail = key + ": " + value.asText();
+                                    String detail =
+                                            key.replace("Level", "") + ": " + value.asText();
                                     steps.add(new Step(name, Action.CONFIGURED, detail));
                                 }
                             });

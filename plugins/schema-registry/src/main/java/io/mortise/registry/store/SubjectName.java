@@ -5,6 +5,8 @@ package io.mortise.registry.store;
 
 import static io.mortise.registry.store.RegistryException.INVALID_SUBJECT;
 
+import io.mortise.spi.security.ResourceType;
+
 /** The rules for the names of subjects. */
 public final class SubjectName {
     /** Stands for {@link Catalog#GLOBAL} outside the store. Confluent reserves it too. */
@@ -38,8 +40,16 @@ public final class SubjectName {
         return name;
     }
 
-    /** Returns the topic whose rules apply to a subject. */
-    public static String topicOf(String subject) {
+    /** Returns the type of the resource whose rules apply to a subject. */
+    public static ResourceType resourceTypeOf(String subject) {
+        return subject.equals(Catalog.GLOBAL) ? ResourceType.CLUSTER : ResourceType.TOPIC;
+    }
+
+    /** Returns the name of the resource whose rules apply to a subject. */
+    public static String resourceOf(String subject) {
+        if (subject.equals(Catalog.GLOBAL)) {
+            return "kafka-cluster";
+        }
         int dash = subject.lastIndexOf('-');
         return dash > 0 && (subject.endsWith("-value") || subject.endsWith("-key"))
                 ? subject.substring(0, dash)

@@ -126,6 +126,18 @@ public interface SinkConnector extends Connector {
         return false;
     }
 
+    /**
+     * Returns true if the sink reads the fields of values, and rejects a value that is not JSON.
+     * Unless {@code value.format} is set, the broker then decodes the values of topics that have
+     * the config {@code value.schema.subject}. A sink that can write any bytes must return false,
+     * because its output would change with that config.
+     *
+     * @since 1.5
+     */
+    default boolean needsJson(Settings settings) {
+        return false;
+    }
+
     /** Returns how the sink receives the empty message that clears a retained MQTT message. */
     default RetainedClear retainedClear(Settings settings) {
         return RetainedClear.DELIVER;

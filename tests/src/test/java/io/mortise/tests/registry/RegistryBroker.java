@@ -103,7 +103,10 @@ record RegistryBroker(Path data, EmbeddedBroker broker, RegistryClient registry)
 
     /** Returns a topic's values, decoded if they name a version of its subject. */
     List<String> values(String topic) {
-        return run(0, "consume " + topic + " --format value").lines().toList();
+        return run(0, "consume " + topic + " --format value")
+                .lines()
+                .filter(it -> !it.equals("no messages"))
+                .toList();
     }
 
     @Override

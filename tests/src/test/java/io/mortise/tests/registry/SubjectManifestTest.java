@@ -95,7 +95,7 @@ class SubjectManifestTest {
             assertThat(here.run(2, "apply " + subject("order", 51, "int")))
                     .contains("has another schema");
             assertThat(here.run(2, "apply " + subject("bad", 52, "nothing")))
-                    .contains("Invalid AVRO");
+                    .contains("Invalid schema");
             assertThat(here.run(2, "apply " + file("subjects: [{name: a, versions: [{id: 1}]}]")))
                     .contains("subjects[0].versions[0]", "'schema' is missing");
             here.run(0, "apply --prune --delete-data " + file("subjects: []"));

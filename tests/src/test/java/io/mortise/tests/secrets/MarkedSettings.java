@@ -118,6 +118,9 @@ final class MarkedSettings {
                 switch (marked) {
                     case "catalog.oauth.uri" -> List.of("catalog.oauth.credential");
                     case "sasl.jaas.config" -> List.of("sasl.mechanism");
+                    case "schema.registry.token" -> List.of("schema.registry.url");
+                    case "schema.registry.password" ->
+                            List.of("schema.registry.url", "schema.registry.user");
                     default ->
                             List.of(
                                     marked.replaceFirst("password$", "user"),

@@ -57,6 +57,12 @@ public final class TopicSchemas {
         return rule != null && rule.mode() != Mode.WARN;
     }
 
+    /** Returns the subject that a topic's config names, or null. */
+    public static @Nullable String subjectOf(BrokerTopic topic) {
+        Rule rule = topic.settings().valueRule();
+        return rule == null ? null : rule.subject();
+    }
+
     @Nullable ValueCheck check(BrokerTopic topic, Rule rule) {
         Schemas schemas = running.peekFirst();
         if (schemas != null) {
@@ -91,18 +97,23 @@ public final class TopicSchemas {
     /**
      * Returns a key or value as JSON, or null if it names no schema.
      *
+     * @param subject null for any. Otherwise a schema of another subject counts as none
      * @param header the name of the header that may name the schema
      * @throws IllegalArgumentException if the schema is unknown or does not fit
      * @throws RefusedException if no schema plugin is running
      */
     public byte @Nullable [] decode(
-            TenantId tenant, byte[] bytes, List<Header> headers, String header) {
+            TenantId tenant,
+            @Nullable String subject,
+            byte[] bytes,
+            List<Header> headers,
+            String header) {
         Schemas schemas = running.peekFirst();
         if (schemas == null) {
             throw new RefusedException(
                     Reason.NOT_READY, "the plugin schema-registry is not running");
         }
-        return schemas.toJson(tenant, null, bytes, last(headers, header));
+        return schemas.toJson(tenant, subject, bytes, last(headers, header));
     }
 
     private static byte @Nullable [] last(List<Header> headers, String name) {

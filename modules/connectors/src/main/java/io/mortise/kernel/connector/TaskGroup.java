@@ -7,12 +7,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
+import io.mortise.kernel.connector.settings.ConversionSettings;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metrics.MeteredScope;
+import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.TopicSchemas;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.ProcessorConnector;
@@ -296,7 +299,8 @@ public final class TaskGroup implements AutoCloseable {
                 services.formats()
                         .with(
                                 (bytes, headers, name) ->
-                                        schemas.decode(definition.tenant(), bytes, headers, name));
+                                        schemas.decode(
+                                                definition.tenant(), null, bytes, headers, name));
         Conversion made = Conversion.of(settings.broker(), formats, plugin.random(), faults);
         if (!faults.isEmpty()) {
             SettingFault first = faults.getFirst();
@@ -304,7 +308,27 @@ public final class TaskGroup implements AutoCloseable {
                     Reason.NOT_READY,
                     settings.redaction().apply(first.setting() + " " + first.message()));
         }
-        return made;
+        return decodesBySubject() ? made.decodingValuesBy(this::registryOf) : made;
+    }
+
+    /** Any explicit format wins, also {@code json}. */
+    private boolean decodesBySubject() {
+        return connector instanceof SinkConnector sink
+                && !definition.settings().containsKey(ConversionSettings.VALUE_FORMAT)
+                && PluginCall.call(
+                        plugin, settings.redaction(), () -> sink.needsJson(settings.connector()));
+    }
+
+    /** Returns the versions of the subject that a topic names, or null if it names none. */
+    private Formats.@Nullable Registry registryOf(String name) {
+        TenantId tenant = definition.tenant();
+        BrokerTopic topic = services.topics().find(tenant, name);
+        String subject = topic == null ? null : TopicSchemas.subjectOf(topic);
+        TopicSchemas schemas = services.topics().schemas();
+        return subject == null
+                ? null
+                : (bytes, headers, header) ->
+                        schemas.decode(tenant, subject, bytes, headers, header);
     }
 
     /** Restarts all tasks asynchronously. */

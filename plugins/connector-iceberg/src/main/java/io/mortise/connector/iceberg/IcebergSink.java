@@ -83,6 +83,11 @@ final class IcebergSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsJson(Settings settings) {
+        return settings.has(COLUMNS);
+    }
+
+    @Override
     public void test(TaskContext context) throws RetriableException {
         try (var catalog = new CatalogConnection(context.settings())) {
             catalog.check(new RowMapping(context.settings()).schema());

@@ -88,6 +88,11 @@ final class JdbcSinkConnector implements SinkConnector {
     }
 
     @Override
+    public boolean needsJson(Settings settings) {
+        return true;
+    }
+
+    @Override
     public RetainedClear retainedClear(Settings settings) {
         return SinkSettings.of(settings).deleteEnabled()
                 ? RetainedClear.TOMBSTONE

@@ -139,11 +139,18 @@ final class S3Sink implements SinkConnector {
 
     @Override
     public RetainedClear retainedClear(Settings settings) {
+        return takesAnyValue(settings) ? RetainedClear.DELIVER : RetainedClear.SKIP;
+    }
+
+    @Override
+    public boolean needsJson(Settings settings) {
+        return !takesAnyValue(settings);
+    }
+
+    private static boolean takesAnyValue(Settings settings) {
         String format = settings.text("object.format");
-        boolean takesAnyValue =
-                format.equals("envelope")
-                        || (format.equals("parquet") && !settings.has(ParquetFormat.COLUMNS));
-        return takesAnyValue ? RetainedClear.DELIVER : RetainedClear.SKIP;
+        return format.equals("envelope")
+                || (format.equals("parquet") && !settings.has(ParquetFormat.COLUMNS));
     }
 
     @Override

@@ -13,13 +13,15 @@ import java.util.List;
  *
  * @param arrays the arguments of UNNEST; the index of each is the slot of its element
  * @param historyCalls the calls that are evaluated for each row before WHERE, in this order
+ * @param needsJson true if the query reads the value as JSON, and never as text or bytes
  */
 record InputPlan(
         PayloadFields fields,
         List<Evaluator<InputRow>> arrays,
         List<HistoryCall> historyCalls,
         Evaluator<InputRow> where,
-        boolean needsPublisher) {
+        boolean needsPublisher,
+        boolean needsJson) {
     /** Returns the headers for a copy of a record, which does not reveal the publisher. */
     List<Header> copiedHeaders(SinkRecord record) {
         return needsPublisher

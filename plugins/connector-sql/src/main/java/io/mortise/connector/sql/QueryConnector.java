@@ -129,6 +129,11 @@ final class QueryConnector implements ProcessorConnector {
     }
 
     @Override
+    public boolean needsJson(Settings settings) {
+        return QueryPlanner.plan(settings).input().needsJson();
+    }
+
+    @Override
     public RetainedClear retainedClear(Settings settings) {
         return RetainedClear.SKIP;
     }

@@ -37,6 +37,8 @@ final class RecordCompiler extends TermCompiler<InputRow> {
     private final List<HistoryCall> historyCalls = new ArrayList<>();
     private final StringBuilder unnestSignature = new StringBuilder();
     private boolean needsPublisher;
+    private boolean readsJson;
+    private boolean readsRawValue;
 
     RecordCompiler(Tables tables, Map<String, Term> unnested) {
         super(tables);
@@ -93,7 +95,12 @@ final class RecordCompiler extends TermCompiler<InputRow> {
     /** Returns the plan of the rows. Must be called after all expressions have been compiled. */
     InputPlan plan(Evaluator<InputRow> where) {
         return new InputPlan(
-                fields, List.copyOf(arrays), List.copyOf(historyCalls), where, needsPublisher);
+                fields,
+                List.copyOf(arrays),
+                List.copyOf(historyCalls),
+                where,
+                needsPublisher,
+                readsJson && !readsRawValue);
     }
 
     @Override
@@ -111,8 +118,10 @@ final class RecordCompiler extends TermCompiler<InputRow> {
                             + QuerySettings.SIZE
                             + ", and is not allowed in WHERE, GROUP BY or an aggregate");
         }
+        readsRawValue |= term.is(Term.Kind.COLUMN, "payload_text");
         List<String> path = payloadPath(term);
         if (path != null) {
+            readsJson = true;
             int slot = fields.slot(path);
             return row -> row.field(slot, path);
         }
@@ -184,6 +193,7 @@ final class RecordCompiler extends TermCompiler<InputRow> {
         }
         if (term.name().equals("payload_bytes")) {
             Functions.requireArguments(term, 0, 0);
+            readsRawValue = true;
             return row -> Bytes.array(row.record().value());
         }
         Functions.requireArguments(term, 1, 1);

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.registry.http;
 
-import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.connections.ConnectionSet;
 import io.mortise.connections.http.HttpPipeline;
 import io.mortise.connections.http.RequestAggregator;
@@ -19,6 +18,7 @@ import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolSubjects;
+import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
@@ -27,7 +27,12 @@ import java.util.List;
 
 /** The running registry. Thread-safe. */
 public final class RegistryServer
-        implements Protocol, ConnectionAcceptor, TenantSettings, SchemaImporter, ProtocolSubjects, TenantRestrictions {
+        implements Protocol,
+                ConnectionAcceptor,
+                TenantSettings,
+                SchemaImporter,
+                ProtocolSubjects,
+                TenantRestrictions {
     private static final int MIN_REQUEST_BYTES = 1 << 10;
     private static final int MAX_REQUEST_BYTES = 16 << 20;
 

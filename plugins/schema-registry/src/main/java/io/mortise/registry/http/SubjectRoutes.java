@@ -16,6 +16,7 @@ import io.mortise.registry.store.Schemas;
 import io.mortise.registry.store.SubjectVersion;
 import io.mortise.registry.store.Subjects;
 import io.mortise.registry.store.Version;
+import io.mortise.registry.type.SchemaType;
 import io.mortise.spi.security.Operation;
 
 import java.util.List;

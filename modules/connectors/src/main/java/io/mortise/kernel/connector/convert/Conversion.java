@@ -10,6 +10,7 @@ import io.mortise.kernel.connector.settings.SettingsCheck;
 import io.mortise.kernel.connector.transform.MqttFields;
 import io.mortise.kernel.connector.transform.TransformedRecord;
 import io.mortise.kernel.connector.transform.Transforms;
+import io.mortise.spi.broker.ValueCheck;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -32,6 +33,15 @@ public final class Conversion {
     private final Step key;
     private final Step value;
     private final Transforms transforms;
+
+    /** Null unless values are decoded as their topics say. */
+    private final @Nullable TopicRegistries registries;
+
+    /** Finds the schemas of a topic's values. */
+    public interface TopicRegistries {
+        /** Returns null if the topic names no subject. */
+        Formats.@Nullable Registry of(String topic);
+    }
 
     /**
      * The format conversion of the key or the value.
@@ -61,7 +71,9 @@ public final class Conversion {
         }
     }
 
-    private Conversion(Step key, Step value, Transforms transforms) {
+    private Conversion(
+            Step key, Step value, Transforms transforms, @Nullable TopicRegistries registries) {
+        this.registries = registries;
         this.key = key;
         this.value = value;
         this.transforms = transforms;
@@ -77,7 +89,13 @@ public final class Conversion {
         return new Conversion(
                 step(KEY_FORMAT, settings, formats, random, faults),
                 step(VALUE_FORMAT, settings, formats, random, faults),
-                Transforms.of(settings, faults));
+                Transforms.of(settings, faults),
+                null);
+    }
+
+    /** Returns a copy that decodes the values of topics with a subject for a sink. */
+    public Conversion decodingValuesBy(TopicRegistries ofTopics) {
+        return new Conversion(key, value, transforms, ofTopics);
     }
 
     /**
@@ -176,7 +194,33 @@ public final class Conversion {
                 : "is '" + name + "'; valid values are " + known;
     }
 
-    /** Returns true if records pass through unchanged. */
+    /** Returns true if stored records pass through unchanged. */
+    boolean leavesUnchanged(List<SinkRecord> records) {
+        if (!isNone()) {
+            return false;
+        } else if (registries == null) {
+            return true;
+        }
+        String checked = null;
+        for (SinkRecord record : records) {
+            if (!record.origin().equals(checked) && registries.of(record.origin()) != null) {
+                return false;
+            }
+            checked = record.origin();
+        }
+        return true;
+    }
+
+    private Step valueStep(SinkRecord record) {
+        Formats.Registry registry = registries == null ? null : registries.of(record.origin());
+        return registry == null
+                ? value
+                : new Step(
+                        VALUE_FORMAT + " " + RegistryFormat.NAME,
+                        new RegistryFormat(registry, ValueCheck.SCHEMA_HEADER));
+    }
+
+    /** Returns true if the settings ask for no conversion. */
     public boolean isNone() {
         return key.codec() == null && value.codec() == null && transforms.isEmpty();
     }
@@ -195,7 +239,7 @@ public final class Conversion {
      */
     public @Nullable SinkRecord toSink(SinkRecord record) {
         Content newKey = key.toJson(new Content(record.key(), record.headers()));
-        Content newValue = value.toJson(new Content(record.value(), record.headers()));
+        Content newValue = valueStep(record).toJson(new Content(record.value(), record.headers()));
         var changed =
                 new TransformedRecord(
                         record.origin(),

@@ -44,7 +44,7 @@ public final class SinkConversion {
      */
     public void put(SinkTask task, List<SinkRecord> records, StagedRejections rejections)
             throws Exception {
-        if (conversion.isNone()) {
+        if (conversion.leavesUnchanged(records)) {
             task.put(records, rejections);
             return;
         }
@@ -124,7 +124,10 @@ public final class SinkConversion {
      */
     public @Nullable Object rowKey(SinkTask task, SinkRecord record) {
         try {
-            SinkRecord converted = conversion.isNone() ? record : conversion.toSink(record);
+            SinkRecord converted =
+                    conversion.leavesUnchanged(List.of(record))
+                            ? record
+                            : conversion.toSink(record);
             return converted == null ? null : task.rowKey(converted);
         } catch (RecordConversionException e) {
             return null;

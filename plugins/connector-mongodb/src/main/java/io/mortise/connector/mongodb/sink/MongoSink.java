@@ -90,6 +90,11 @@ public final class MongoSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsJson(Settings settings) {
+        return true;
+    }
+
+    @Override
     public RetainedClear retainedClear(Settings settings) {
         return SinkSettings.deletes(settings) ? RetainedClear.TOMBSTONE : RetainedClear.SKIP;
     }

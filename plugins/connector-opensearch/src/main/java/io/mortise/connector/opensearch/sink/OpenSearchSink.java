@@ -76,6 +76,11 @@ public final class OpenSearchSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsJson(Settings settings) {
+        return true;
+    }
+
+    @Override
     public RetainedClear retainedClear(Settings settings) {
         return SinkSettings.deletes(settings) ? RetainedClear.TOMBSTONE : RetainedClear.SKIP;
     }

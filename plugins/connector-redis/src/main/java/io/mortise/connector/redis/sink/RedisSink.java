@@ -71,6 +71,11 @@ public final class RedisSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsJson(Settings settings) {
+        return SinkSettings.writesHashes(settings);
+    }
+
+    @Override
     public RetainedClear retainedClear(Settings settings) {
         return SinkSettings.writesHashes(settings)
                 ? RetainedClear.TOMBSTONE

@@ -12,7 +12,7 @@ import java.util.Map;
  * The declaration of a queue. Only the options can change afterwards, through {@link Queue#change}.
  *
  * @param name 1 to 65535 bytes of UTF-8 without NUL. Names that begin with {@code $} are reserved
- *     for the broker
+ *     for the broker, except those with {@link #HIDDEN_PREFIX}
  * @param durable true if the queue, its filters and its acknowledgements survive a restart of the
  *     broker. A queue that is not durable uses no disk space
  * @param attributes data of the declaring plugin, which the kernel stores unchanged. It interprets
@@ -31,6 +31,15 @@ public record QueueSpec(
      * @since 1.3
      */
     public static final String DEFAULT_PRIORITY = "mortise.default-priority";
+
+    /**
+     * The beginning of the names of queues that a plugin uses for its own work. {@link Queues#all}
+     * and the administration API omit them, so the plugin must delete them. Use it only from
+     * feature level 23 on.
+     *
+     * @since 1.4
+     */
+    public static final String HIDDEN_PREFIX = "$plugin/";
 
     private static final int MAX_BYTES = 65_535;
 

@@ -99,6 +99,13 @@ public final class HeaderNames {
     public static final String COPY = "m.C";
 
     /**
+     * Identifies the original of a record that an AMQP binding has copied from another protocol's
+     * message. The value consists of the original's timestamp (8 bytes, big-endian) and its address
+     * as UTF-8.
+     */
+    public static final String RELAYED_FROM = "m.A";
+
+    /**
      * The sections of an AMQP 1.0 message apart from the content of its body, which is the record's
      * value.
      */

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.access;
 
-import io.mortise.tests.access.Message.Publisher;
 import io.mortise.tests.access.Rule.Kind;
 
 import java.util.ArrayList;
@@ -124,7 +123,7 @@ final class Topology {
     /** The filters of the queues that read messages where they are stored. */
     private final Map<String, String> filters = new HashMap<>();
 
-    /** The filters of the queues that get a copy of each message that AMQP routes to them. */
+    /** The filters of the queues that get a copy of each message through an exchange. */
     private final Map<String, String> copying = new TreeMap<>();
 
     Topology(Scenario scenario, Random random) {
@@ -190,11 +189,8 @@ final class Topology {
     /** Records a message at a shared address, with its copies and its dead letter. */
     void routed(Message message) {
         messages.add(message);
-        if (message.publisher() == Publisher.AMQP) {
-            copying.forEach(
-                    (queue, filter) -> copyIfMatches(message, filter, "amq.default/" + queue));
-            copyIfMatches(message, feeds.stream(), "amq.queue." + STREAM);
-        }
+        copying.forEach((queue, filter) -> copyIfMatches(message, filter, "amq.default/" + queue));
+        copyIfMatches(message, feeds.stream(), "amq.queue." + STREAM);
         copyIfMatches(message, feeds.expiring(), "amq.exchange.dlx/dead");
     }
 

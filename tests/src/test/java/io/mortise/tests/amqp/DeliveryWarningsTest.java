@@ -152,14 +152,6 @@ class DeliveryWarningsTest {
     void bindingsThatCanMissMessagesAreReported() throws Exception {
         declare("literal", Map.of());
         declare("wildcard", Map.of());
-        channel.queueBind("literal", "amq.topic", "plant.#");
-        channel.queueBind("wildcard", "amq.topic", "*.temp");
-        channel.exchangeBind("amq.fanout", "amq.topic", "plant.*");
-        assertThat(warningsWith("AMQP clients only"))
-                .singleElement()
-                .asString()
-                .contains("'amq.fanout'");
-
         channel.exchangeDeclare(
                 "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "topic"));
         channel.queueBind("literal", "later", "plant.#");

@@ -55,6 +55,32 @@ class DeniedTopicsInCopiesTest extends DenialFixture {
     }
 
     @Test
+    void anExchangeBehindAmqTopicShowsNoDeniedMessage() throws Exception {
+        Account boss = tenant("mill");
+        Account bob = new Account("bob@mill", "mill").create(broker, "operator");
+        command(0, "acl add --deny --tenant mill --user bob@mill --operation read payroll/may");
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = bob.amqp(broker);
+                Device device = boss.mqtt(broker, "clock")) {
+            Channel channel = owner.createChannel();
+            channel.exchangeDeclare("spread", "fanout", true);
+            channel.exchangeBind("spread", "amq.topic", "#");
+            for (String queue : List.of("one", "two")) {
+                channel.queueDeclare(queue, true, false, false, Map.of());
+                channel.queueBind(queue, "spread", "");
+            }
+            publish(channel, "amq.topic", "payroll.may", "secret of AMQP");
+            device.publish("payroll/may", "secret of MQTT");
+            device.publish("payroll/june", "open");
+            Await.until("the copy", () -> preview(boss, "one").contains("open"));
+
+            assertThat(drain(reader.createChannel(), "one")).containsExactly("open");
+            assertThat(drain(channel, "one")).containsExactly("secret of AMQP", "secret of MQTT");
+            assertThat(get(bob, "/messages?topic=amq.exchange.spread")).doesNotContain("secret");
+        }
+    }
+
+    @Test
     void theTopicOfAStreamIsOpenUntilItCanHoldACopy() throws Exception {
         Account boss = tenant("firm");
         Account bob = new Account("bob@firm", "firm").create(broker, "reader");

@@ -287,7 +287,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     public CompletionStage<Declared> declareSelecting(
             QueueSpec spec, Collection<QueueFilter> filters, Executor executor) {
         String fault =
-                spec.name().startsWith(OWN)
+                spec.name().startsWith(OWN) && !spec.name().startsWith(QueueSpec.HIDDEN_PREFIX)
                         ? "names that begin with $ are reserved for the broker"
                         : selectorFault(filters);
         if (fault != null) {

@@ -266,12 +266,16 @@ public final class QueueState {
      * the broker's internal queues, which behave like sessions.
      */
     public boolean retains() {
-        return !ended && source == null && !spec.name().startsWith("$");
+        return !ended && source == null && !belongsToBroker();
     }
 
     /** Returns true for the queue of a shared subscription, until it ends. */
     public boolean isSharedSubscription() {
-        return !ended && source == null && spec.name().startsWith("$");
+        return !ended && source == null && belongsToBroker();
+    }
+
+    private boolean belongsToBroker() {
+        return spec.name().startsWith("$") && !spec.name().startsWith(QueueSpec.HIDDEN_PREFIX);
     }
 
     /**

@@ -260,7 +260,8 @@ final class DeadLetters {
             }
             targets.refusing().forEach(queue -> host.warnings().deadLetterRefused(queue.name()));
         }
-        host.histories().remember(host.table(), targets, name, key, properties, payload);
+        host.histories()
+                .remember(host.table(), targets.remembering(), name, key, properties, payload);
         int count = targets.count();
         if (count == 0) {
             finishUnrouted(name, !target.untilRouted() || inCycle, then);

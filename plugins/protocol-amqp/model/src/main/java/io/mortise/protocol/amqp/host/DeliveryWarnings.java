@@ -194,17 +194,22 @@ public final class DeliveryWarnings {
                 queue);
     }
 
+    /** Called if the topic of a queue or stream can never accept a message of another protocol. */
+    void copyRefused(String queue, String reason) {
+        String message =
+                "Queue '{}' in vhost '{}' misses a message of amq.topic, which stays only in its"
+                        + " own topic: {}";
+        if (isFirst(message, queue)) {
+            LOG.warn(message, printable(queue), host, printable(reason));
+        }
+    }
+
     /** Called for a new binding. */
     void bound(Exchange source, Binding binding, boolean toStream) {
-        if ((binding.isFilter(source.matching()) || binding.isPattern()) && !toStream) {
+        if (binding.isFilter(source.matching()) && !toStream) {
             return;
         }
-        if (source.name().equals(Exchange.AMQ_TOPIC)) {
-            warn(
-                    "A binding of amq.topic to '{}' in vhost '{}' gets messages from AMQP clients"
-                            + " only. For those of other protocols, bind a classic or quorum queue",
-                    binding.destination());
-        } else if (source.type() == ExchangeType.DELAYED_MESSAGE) {
+        if (source.type() == ExchangeType.DELAYED_MESSAGE) {
             warn(
                     "A binding of a delayed exchange to '{}' in vhost '{}' applies when a message"
                             + " is published, not when it is due. It does not get messages that are"

@@ -37,7 +37,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Maintains the queues of one virtual host independently of client connections: applies arguments
- * and policies, deletes expired queues and forwards dead letters. Thread-safe.
+ * and policies, deletes expired queues, forwards dead letters and runs the {@link RelayQueue}.
+ * Thread-safe.
  */
 final class QueueMaintenance implements InternalPublisher.Events {
     private static final Logger LOG = LoggerFactory.getLogger(QueueMaintenance.class);
@@ -46,6 +47,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
     private final VirtualHost host;
     private final InternalPublisher publisher;
     private final DeadLetters deadLetters;
+    private final RelayQueue relay;
     private final QueueExpiry expiry;
     private final ProtocolContext context;
     private final CountDownLatch recovered = new CountDownLatch(1);
@@ -75,6 +77,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
                                         "mortise_amqp_dead_letters_held_total",
                                         "Dead letters that no queue accepted and that are retried"
                                                 + " later"));
+        this.relay = new RelayQueue(host, publisher, context);
         this.expiry = new QueueExpiry(context.clock(), context.scheduler(), this::expire);
     }
 
@@ -86,6 +89,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
     @Override
     public void opened() {
         host.adoptQueues(publisher.lane());
+        relay.adopt();
         recovered.countDown();
         host.queues().forEach(deadLetters::refresh);
     }
@@ -98,6 +102,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
                         () -> {
                             if (recovered.getCount() == 0) {
                                 host.adoptQueues(publisher.lane());
+                                relay.adopt();
                             }
                         });
     }
@@ -110,6 +115,11 @@ final class QueueMaintenance implements InternalPublisher.Events {
     @Override
     public void resumed() {
         deadLetters.resume();
+        relay.resume();
+    }
+
+    RelayQueue relay() {
+        return relay;
     }
 
     /** Returns the effective settings for a queue with this name and these arguments. */
@@ -338,14 +348,14 @@ final class QueueMaintenance implements InternalPublisher.Events {
                 .execute(
                         () -> {
                             deadLetters.close();
+                            relay.close().thenRun(() -> done.complete(null));
                             publisher.close();
-                            done.complete(null);
                         });
         try {
             done.get(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
-                    "Dead letter forwarding of vhost '{}' did not stop in time; closing without"
+                    "Message forwarding of vhost '{}' did not stop in time; closing without"
                             + " waiting for it",
                     host.name(),
                     e);

@@ -116,12 +116,12 @@ public final class RecentMessages {
      */
     public void remember(
             RoutingTable table,
-            Targets targets,
+            List<String> exchanges,
             String exchange,
             String routingKey,
             BasicProperties properties,
             ByteBuf body) {
-        for (String name : targets.remembering()) {
+        for (String name : exchanges) {
             Exchange remembering = table.exchange(name);
             if (remembering != null) {
                 byte[] copy = ByteBufUtil.getBytes(body);

@@ -231,7 +231,11 @@ public final class VirtualHost {
         return serializer.take(
                 "exchange/" + exchange,
                 executor,
-                () -> cleanUp(table.removeExchange(exchange), executor));
+                () ->
+                        keeper.relay()
+                                .drained(exchange, executor)
+                                .thenCompose(
+                                        _ -> cleanUp(table.removeExchange(exchange), executor)));
     }
 
     /** Runs a change unless the exchange exists. A declaration of the exchange waits for it. */
@@ -543,8 +547,7 @@ public final class VirtualHost {
                     if (source != null) {
                         warnings.bound(source, binding, queue != null && queue.isStream());
                     }
-                    Supplier<CompletionStage<Void>> adding =
-                            () -> add(binding, filters.add(binding, queue, executor), executor);
+                    Supplier<CompletionStage<Void>> adding = () -> add(binding, queue, executor);
                     return queue != null && queue.isStream()
                             ? admitCopies(queue).thenComposeAsync(_ -> adding.get(), executor)
                             : adding.get();
@@ -567,15 +570,17 @@ public final class VirtualHost {
     /**
      * Stores a binding's definition concurrently with its filter. If the broker stops between the
      * two writes, {@link #adoptQueues} repairs the binding at the next start.
-     *
-     * @param filter completes when the filter is durable
      */
     private CompletionStage<Void> add(
-            Binding binding, CompletionStage<Void> filter, Executor executor) {
-        if (!isDurable(binding)) {
-            return filter.thenRun(() -> transients.bind(binding));
-        }
-        return durables.bind(binding, filter, executor);
+            Binding binding, @Nullable DeclaredQueue queue, Executor executor) {
+        RelayQueue relay = keeper.relay();
+        CompletionStage<Void> filter =
+                relay.prepare(binding, filters.add(binding, queue, executor), executor);
+        CompletionStage<Void> added =
+                isDurable(binding)
+                        ? durables.bind(binding, filter, executor)
+                        : filter.thenRun(() -> transients.bind(binding));
+        return added.whenComplete((_, _) -> relay.changed(binding));
     }
 
     /** Removes a binding. A missing binding is not an error. */
@@ -586,7 +591,9 @@ public final class VirtualHost {
                 () ->
                         isForOtherNode(binding)
                                 ? CompletableFuture.failedFuture(notLedHere(binding.destination()))
-                                : remove(binding, executor));
+                                : keeper.relay()
+                                        .drained(binding.source(), executor)
+                                        .thenCompose(_ -> remove(binding, executor)));
     }
 
     /** A tap is recorded first, so that its messages are protected at every moment. */

@@ -106,13 +106,13 @@ public final class OutboundMapping {
 
     /** Loads a message from another protocol, and derives the AMQP properties from it. */
     private void loadForeign(StoredMessage message) {
-        Origin told = Addresses.origin(message.address().toString());
+        Origin told = Addresses.origin(RelayedCopy.originalAddress(message));
         exchange = told.exchange();
         routingKey = told.routingKey();
         origin.clear();
         BasicProperties.Builder builder = BasicProperties.NONE.change();
         builder.number(Property.DELIVERY_MODE, PERSISTENT);
-        builder.number(Property.TIMESTAMP, message.timestampMillis() / 1000);
+        builder.number(Property.TIMESTAMP, RelayedCopy.originalTimestampMillis(message) / 1000);
         if (message.remainingExpirySeconds() >= 0) {
             long millis = message.remainingExpirySeconds() * 1000;
             builder.text(Property.EXPIRATION, Long.toString(millis));

@@ -24,7 +24,7 @@ public final class SharedAddresses {
     /** Returns the addresses of a borrowed message, which are none for other exchanges. */
     public List<String> of(StoredMessage message) {
         if (message.reserved(HeaderNames.AMQP.charAt(2)) == null) {
-            String address = message.address().toString();
+            String address = RelayedCopy.originalAddress(message);
             return address.startsWith("amq.") ? List.of() : List.of(address);
         }
         mapping.load(message);

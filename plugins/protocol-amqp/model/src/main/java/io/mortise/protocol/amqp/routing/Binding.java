@@ -49,10 +49,16 @@ public record Binding(
      * a selector on their address.
      */
     public boolean isPattern() {
-        return toQueue
-                && source.equals(Exchange.AMQ_TOPIC)
+        return toQueue && selectsSharedAddresses() && !isFilterPattern();
+    }
+
+    /**
+     * Returns true for a binding of {@code amq.topic} whose key can match other protocols'
+     * messages.
+     */
+    public boolean selectsSharedAddresses() {
+        return source.equals(Exchange.AMQ_TOPIC)
                 && !routingKey.isEmpty()
-                && !isFilterPattern()
                 && Words.of(routingKey).size() <= MAX_WORDS
                 && !isUnshared(routingKey);
     }
@@ -80,7 +86,10 @@ public record Binding(
         return new Binding(source, toQueue, destination, routingKey, arguments.sorted());
     }
 
-    private boolean isFilterPattern() {
+    /**
+     * Returns true if an address filter without a selector can express the key in a topic exchange.
+     */
+    public boolean isFilterPattern() {
         List<String> words = Words.of(routingKey);
         if (words.size() > MAX_WORDS
                 || words.subList(0, Math.max(0, words.size() - 1)).contains("#")) {

@@ -101,8 +101,10 @@ final class RouteFinder {
                     byPattern.add(binding.destination());
                 }
             }
-        } else if (!delays && !exchange.name().equals(Exchange.AMQ_TOPIC)) {
-            // An append to an address of amq.topic would also reach the other protocols.
+        } else if (!delays && !seen.contains(Exchange.AMQ_TOPIC)) {
+            // An append to an address of amq.topic would also reach the other protocols. Behind it,
+            // the
+            // topic of an exchange would show the message to users who are denied its address.
             Set<String> readers =
                     matched.stream()
                             .filter(it -> it.isFilter(exchange.matching()))

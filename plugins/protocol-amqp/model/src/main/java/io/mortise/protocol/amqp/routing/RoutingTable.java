@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -36,6 +37,7 @@ public final class RoutingTable {
     private final ExchangeCounts defaultCounts = new ExchangeCounts();
     private final Predicate<Exchange> knowsAllBindings;
     private Function<String, @Nullable String> alternates = _ -> null;
+    private Consumer<Binding> bindingListener = _ -> {};
     private int bindingCount;
     private final AtomicInteger tapCount = new AtomicInteger();
     private long changes;
@@ -65,6 +67,19 @@ public final class RoutingTable {
      */
     public RoutingTable(Predicate<Exchange> knowsAllBindings) {
         this.knowsAllBindings = knowsAllBindings;
+    }
+
+    /**
+     * Sets the listener for added and removed bindings. It is called under the table's lock, and
+     * must not block.
+     */
+    public void onBindingChange(Consumer<Binding> listener) {
+        lock.writeLock().lock();
+        try {
+            bindingListener = listener;
+        } finally {
+            lock.writeLock().unlock();
+        }
     }
 
     /** Returns a number that increases with every change, to invalidate cached routes. */
@@ -335,6 +350,7 @@ public final class RoutingTable {
                 source.toExchanges.add(binding);
             }
             addToDestination(binding);
+            bindingListener.accept(binding);
             version = ++changes;
             return true;
         } finally {
@@ -394,6 +410,17 @@ public final class RoutingTable {
      * in this exchange and in every exchange that it may forward to.
      */
     public boolean isDecidedByKey(String exchange) {
+        return !reachesAny(exchange, it -> !it.isDecidedByKey());
+    }
+
+    /**
+     * Returns true if two exchanges are the same, or the first may forward messages to the second.
+     */
+    public boolean reaches(String from, String to) {
+        return reachesAny(from, it -> it.name().equals(to));
+    }
+
+    private boolean reachesAny(String exchange, Predicate<Exchange> wanted) {
         lock.readLock().lock();
         try {
             Set<String> seen = new HashSet<>();
@@ -403,14 +430,14 @@ public final class RoutingTable {
                 if (node == null || !seen.add(node.exchange.name())) {
                     continue;
                 }
-                if (!node.exchange.isDecidedByKey()) {
-                    return false;
+                if (wanted.test(node.exchange)) {
+                    return true;
                 }
                 node.toExchanges.forEach(it -> next.add(it.destination()));
                 String alternate = node.alternate;
                 next.addAll(alternate == null ? List.of() : List.of(alternate));
             }
-            return true;
+            return false;
         } finally {
             lock.readLock().unlock();
         }
@@ -442,6 +469,7 @@ public final class RoutingTable {
         bindingCount -= node.from.size();
         for (Binding binding : node.from) {
             removed.bindings().add(binding);
+            bindingListener.accept(binding);
             Set<Binding> to = destination(binding);
             if (to != null) {
                 to.remove(binding);
@@ -456,6 +484,7 @@ public final class RoutingTable {
             return;
         }
         removed.bindings().add(binding);
+        bindingListener.accept(binding);
         bindingCount--;
         if (binding.isTap()) {
             tapCount.decrementAndGet();

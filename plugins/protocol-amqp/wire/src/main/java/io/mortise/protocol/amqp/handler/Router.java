@@ -195,7 +195,8 @@ public final class Router {
         targets.exchangeCounts().count(targets.queues().size());
         if (!targets.remembering().isEmpty()) {
             VirtualHost host = host(client);
-            host.histories().remember(host.table(), targets, exchange, key, properties, body);
+            host.histories()
+                    .remember(host.table(), targets.remembering(), exchange, key, properties, body);
         }
     }
 

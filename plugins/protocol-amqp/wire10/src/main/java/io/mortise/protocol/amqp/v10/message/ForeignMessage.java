@@ -9,6 +9,7 @@ import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.mapping.AddedAnnotations;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Expiration;
+import io.mortise.protocol.amqp.mapping.RelayedCopy;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.record.HeaderNames;
@@ -116,7 +117,7 @@ record ForeignMessage(
             properties.setCreationTime(
                     isFromAmqp()
                             ? TimeUnit.SECONDS.toMillis(basic.number(Property.TIMESTAMP, 0))
-                            : message.timestampMillis());
+                            : RelayedCopy.originalTimestampMillis(message));
         }
         String replyTo = basic.text(Property.REPLY_TO);
         if (replyTo != null) {

@@ -1,0 +1,214 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.amqp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.Delivery;
+
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Streams and exchanges that are bound to {@code amq.topic} get the messages of other protocols.
+ */
+@Tag("system")
+@Tag("no-rerun")
+class RelayedBindingsTest {
+    @TempDir Path data;
+    private AmqpBroker broker;
+    private Connection connection;
+    private Channel channel;
+    private Mqtt5BlockingClient device;
+
+    @BeforeEach
+    void start() throws Exception {
+        broker = AmqpBroker.start(data);
+        connection = broker.connect();
+        channel = connection.createChannel();
+        device =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.broker().port("mqtt"))
+                        .buildBlocking();
+        device.connect();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        device.disconnect();
+        connection.close();
+        broker.close();
+    }
+
+    @Test
+    void aStreamGetsEachMessageOnceAndInOrderAcrossRestarts() throws Exception {
+        channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+        channel.queueBind("log", "amq.topic", "*.temp");
+        for (int round = 0; round < 3; round++) {
+            burst(round * 3_000, 3_000);
+            stop();
+            start();
+        }
+        publish("dev0/temp", "end");
+
+        assertThat(bodiesUntilEnd(consume("log", Map.of("x-stream-offset", "first"))))
+                .isEqualTo(numbers(9_000));
+    }
+
+    @Test
+    void aHashExchangeKeepsEachDeviceInOneQueue() throws Exception {
+        channel.exchangeDeclare("spread", "x-consistent-hash", true);
+        channel.exchangeBind("spread", "amq.topic", "#");
+        var arrived = new LinkedBlockingQueue<Delivery>();
+        for (String queue : List.of("a", "b")) {
+            declare(queue, "spread", "1");
+            channel.basicConsume(queue, true, queue, (_, it) -> arrived.add(it), _ -> {});
+        }
+        burst(0, 700);
+
+        List<Delivery> all = new ArrayList<>();
+        while (all.size() < 700) {
+            all.add(next(arrived));
+        }
+        for (int i = 0; i < 7; i++) {
+            String key = "dev" + i + ".temp";
+            assertThat(all.stream().filter(it -> it.getEnvelope().getRoutingKey().equals(key)))
+                    .extracting(it -> Integer.parseInt(body(it)))
+                    .hasSize(100)
+                    .doesNotHaveDuplicates()
+                    .isSorted();
+        }
+    }
+
+    @Test
+    void aChangeOfBindingsDoesNotApplyToAcknowledgedMessages() throws Exception {
+        channel.exchangeBind("amq.fanout", "amq.topic", "#");
+        declare("early", "amq.fanout", "");
+        declare("direct", "amq.fanout", "");
+        burst(0, 3_000);
+        channel.queueBind("direct", "amq.topic", "*.temp");
+        declare("late", "amq.fanout", "");
+        publish("dev0/temp", "end");
+        channel.exchangeUnbind("amq.fanout", "amq.topic", "#");
+
+        assertThat(bodiesUntilEnd(consume("early", Map.of()))).isEqualTo(numbers(3_000));
+        assertThat(bodiesUntilEnd(consume("direct", Map.of()))).isEqualTo(numbers(3_000));
+        assertThat(bodiesUntilEnd(consume("late", Map.of()))).isEmpty();
+        assertThat(channel.basicGet("direct", true)).isNull();
+    }
+
+    @Test
+    void aCopyLooksLikeItsOriginal() throws Exception {
+        channel.exchangeBind("amq.headers", "amq.topic", "orders.#");
+        declare("direct", "amq.topic", "orders.#");
+        channel.queueDeclare("copied", true, false, false, null);
+        channel.queueBind("copied", "amq.headers", "", Map.of("region", "eu"));
+        long anHourAgo = System.currentTimeMillis() - 3_600_000;
+        var record = new ProducerRecord<>("orders", null, anHourAgo, "a.b/new", "order");
+        record.headers()
+                .add("region", "eu".getBytes(UTF_8))
+                .add("reply-to", "answers/1".getBytes(UTF_8))
+                .add("m.A", "not the broker's".getBytes(UTF_8));
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", "127.0.0.1:" + broker.broker().port("kafka"));
+        try (var producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(record).get();
+        }
+
+        Delivery copy = next(consume("copied", Map.of()));
+        assertThat(copy.getEnvelope().getExchange()).isEqualTo("amq.topic");
+        assertThat(copy.getEnvelope().getRoutingKey()).isEqualTo("orders.a%2Eb.new");
+        assertThat(copy.getProperties())
+                .isEqualTo(next(consume("direct", Map.of())).getProperties());
+    }
+
+    private void declare(String queue, String exchange, String key) throws IOException {
+        channel.queueDeclare(queue, true, false, false, null);
+        channel.queueBind(queue, exchange, key);
+    }
+
+    private void publish(String topic, String body) {
+        device.publishWith()
+                .topic(topic)
+                .payload(body.getBytes(UTF_8))
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .send();
+    }
+
+    /** Publishes consecutive numbers to seven topics, and waits for their acknowledgements. */
+    private void burst(int first, int count) {
+        CompletableFuture.allOf(
+                        IntStream.range(first, first + count)
+                                .mapToObj(
+                                        it ->
+                                                device.toAsync()
+                                                        .publishWith()
+                                                        .topic("dev" + it % 7 + "/temp")
+                                                        .payload(
+                                                                Integer.toString(it)
+                                                                        .getBytes(UTF_8))
+                                                        .qos(MqttQos.AT_LEAST_ONCE)
+                                                        .send())
+                                .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
+    private BlockingQueue<Delivery> consume(String queue, Map<String, Object> arguments)
+            throws IOException {
+        var arrived = new LinkedBlockingQueue<Delivery>();
+        Channel own = connection.createChannel();
+        own.basicQos(10_000);
+        own.basicConsume(queue, false, arguments, (_, it) -> arrived.add(it), _ -> {});
+        return arrived;
+    }
+
+    private static Delivery next(BlockingQueue<Delivery> arrived) throws InterruptedException {
+        Delivery delivery = arrived.poll(30, TimeUnit.SECONDS);
+        assertThat(delivery).isNotNull();
+        return delivery;
+    }
+
+    private static List<String> bodiesUntilEnd(BlockingQueue<Delivery> arrived)
+            throws InterruptedException {
+        List<String> bodies = new ArrayList<>();
+        for (String body; !(body = body(next(arrived))).equals("end"); ) {
+            bodies.add(body);
+        }
+        return bodies;
+    }
+
+    private static String body(Delivery delivery) {
+        return new String(delivery.getBody(), UTF_8);
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+}

@@ -54,7 +54,10 @@ public record QueueOptions(
         String orderHeader) {
     /** The behaviour of a full queue. */
     public enum Overflow {
-        /** The oldest message becomes dead with {@link DeathReason#OVERFLOW}. */
+        /**
+         * The oldest message of the highest priority becomes dead with {@link
+         * DeathReason#OVERFLOW}.
+         */
         DROP_HEAD,
         /**
          * {@link Queue#accepts} returns false, so that protocols which check it refuse their

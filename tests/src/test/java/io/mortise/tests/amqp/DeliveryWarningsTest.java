@@ -65,22 +65,6 @@ class DeliveryWarningsTest {
     }
 
     @Test
-    void aFullPriorityQueueDropsItsOldestMessage() throws Exception {
-        declare(
-                "refusing",
-                Map.of("x-max-priority", 2, "x-max-length", 2, "x-overflow", "reject-publish"));
-        declare("dropping", Map.of("x-max-priority", 2, "x-max-length", 2));
-        for (int i = 0; i < 3; i++) {
-            publish("", "dropping", new BasicProperties.Builder().priority(i), "priority " + i);
-        }
-        assertThat(take("dropping", 2)).containsExactly("priority 2", "priority 1");
-        assertThat(warningsWith("drops its oldest"))
-                .singleElement()
-                .asString()
-                .contains("'dropping'");
-    }
-
-    @Test
     void anExpiredMessageOvertakesOneThatExpiresLater() throws Exception {
         declare("expired", Map.of());
         for (String queue : List.of("same", "mixed")) {

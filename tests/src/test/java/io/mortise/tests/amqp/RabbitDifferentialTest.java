@@ -130,6 +130,7 @@ class RabbitDifferentialTest {
             declare(Map.of());
             declare(Map.of("x-max-priority", 2));
             declare(Map.of("x-max-length", 6));
+            declare(Map.of("x-max-priority", 2, "x-max-length", 4));
             declare(
                     confirmsEach
                             ? Map.of("x-max-length", 3, "x-overflow", "reject-publish")

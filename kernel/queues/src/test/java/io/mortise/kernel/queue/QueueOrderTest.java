@@ -187,6 +187,23 @@ class QueueOrderTest {
         assertThat(drain(queue)).isEqualTo(numbers(80, 100));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLengthLimitDropsTheOldestOfTheHighestPriority(boolean setLater) {
+        QueueOptions unlimited = KEEPS_DEAD.withMaxPriority(5);
+        QueueOptions limited = unlimited.withLimits(50, -1, Overflow.DROP_HEAD);
+        Queue queue = declare(setLater ? unlimited : limited);
+        TestConsumer dead = TestConsumer.ofDead(world, queue);
+        publish(0, 40, QueueWorld.priority(3));
+        publish(40, 90);
+        evict();
+        world.await(queue.change(limited, world.loop));
+        publish(90, 100, QueueWorld.priority(5));
+        world.run(1_000);
+        assertThat(drain(queue)).isEqualTo(numbers(40, 90));
+        assertThat(dead.payloads()).hasSize(50).containsAll(numbers(90, 100));
+    }
+
     @Test
     void messagesExpireInOrder() {
         TestConsumer dead = TestConsumer.ofDead(world, declare(KEEPS_DEAD.withMessageTtl(500)));

@@ -340,16 +340,16 @@ public final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    public long oldestArrival() {
-        ReadyQueue oldest = lines.oldest(getOrCreateAttributes());
-        return oldest == null ? Long.MAX_VALUE : getOrCreateAttributes().arrival(oldest.first());
+    public long headArrival() {
+        ReadyQueue head = lines.head();
+        return head == null ? Long.MAX_VALUE : getOrCreateAttributes().arrival(head.first());
     }
 
     @Override
-    public void dropOldest() {
-        ReadyQueue oldest = lines.oldest(getOrCreateAttributes());
-        if (oldest != null) {
-            trim(oldest, oldest.first());
+    public void dropHead() {
+        ReadyQueue head = lines.head();
+        if (head != null) {
+            trim(head, head.first());
         }
     }
 

@@ -128,12 +128,12 @@ public final class DeadLetters extends MessageSource {
     }
 
     @Override
-    public long oldestArrival() {
+    public long headArrival() {
         return Long.MAX_VALUE;
     }
 
     @Override
-    public void dropOldest() {
+    public void dropHead() {
         throw new IllegalStateException("the length limit does not apply to dead letters");
     }
 

@@ -109,19 +109,12 @@ public final class ReadyQueues {
         }
     }
 
-    /** Returns the ready queue with the oldest first message, or null if all are empty. */
-    @Nullable ReadyQueue oldest(MessageAttributes messageAttributes) {
-        ReadyQueue oldest = null;
-        for (ReadyQueue each : lines) {
-            boolean older =
-                    oldest == null
-                            || messageAttributes.arrival(each.first())
-                                    < messageAttributes.arrival(oldest.first());
-            if (!each.isEmpty() && older) {
-                oldest = each;
-            }
-        }
-        return oldest;
+    /**
+     * Returns the ready queue of the highest priority that has a message, or null if all are empty.
+     */
+    @Nullable ReadyQueue head() {
+        ReadyQueue head = lines[top()];
+        return head.isEmpty() ? null : head;
     }
 
     /**

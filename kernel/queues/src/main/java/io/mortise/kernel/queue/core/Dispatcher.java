@@ -155,13 +155,17 @@ public final class Dispatcher implements CatchUpRequests.Host {
         }
     }
 
-    /** Returns the source with the oldest ready message, or null if no message is ready. */
-    @Nullable MessageSource oldest() {
+    /**
+     * Returns the source with the oldest ready message of the highest priority, or null if no
+     * message is ready.
+     */
+    @Nullable MessageSource head() {
+        int priority = highest();
         MessageSource oldest = null;
         long least = Long.MAX_VALUE;
         for (MessageSource each : waiting.all()) {
-            long arrival = each.oldestArrival();
-            if (arrival < least) {
+            long arrival = each.headArrival();
+            if (arrival < least && each.top() >= priority) {
                 least = arrival;
                 oldest = each;
             }
@@ -312,7 +316,7 @@ public final class Dispatcher implements CatchUpRequests.Host {
         int priority = highest();
         boolean more = false;
         if (!searching && (trimming || (consumers.room() && !queue.full()))) {
-            mergeFrom(trimming ? 0 : priority);
+            mergeFrom(priority);
             more = deaths.first() == null ? merge.run() : dispatchDeaths();
         }
         long ready = queue.limits().ready();

@@ -29,13 +29,13 @@ public abstract class MessageSource extends PendingSource {
     // Ready messages.
 
     /**
-     * Returns the arrival number of the oldest ready message, or {@link Long#MAX_VALUE} if the
-     * length limit can drop none.
+     * Returns the arrival number of the oldest ready message of the highest priority, or {@link
+     * Long#MAX_VALUE} if the length limit can drop none.
      */
-    public abstract long oldestArrival();
+    public abstract long headArrival();
 
-    /** Drops the oldest ready message if the queue exceeds its length limit. */
-    public abstract void dropOldest();
+    /** Drops the message of {@link #headArrival} if the queue exceeds its length limit. */
+    public abstract void dropHead();
 
     /** Returns true if no ready message can be delivered until another message is settled. */
     public abstract boolean isBlocked();

@@ -439,8 +439,8 @@ public final class QueueState {
     }
 
     /**
-     * Drops the oldest messages while the queue exceeds its length limit. It waits while a
-     * partition may have older messages that the queue has not read.
+     * Drops the messages that would be delivered first while the queue exceeds its length limit. It
+     * waits while a partition may have older messages that the queue has not read.
      */
     public void trim() {
         if (limits().overflows()
@@ -450,18 +450,18 @@ public final class QueueState {
             return;
         }
         while (limits().overflows()) {
-            MessageSource oldest = dispatcher().oldest();
-            if (oldest == null) {
+            MessageSource head = dispatcher().head();
+            if (head == null) {
                 return;
             }
-            if (oldest.oldestArrival() == OffsetTable.NONE
+            if (head.headArrival() == OffsetTable.NONE
                     && isFifo()
                     && dispatcher().hasSeveralSources()) {
                 dispatcher().scheduleDispatch(); // They arrived before the limit was set, so their
                 // order has to be read.
                 return;
             }
-            oldest.dropOldest();
+            head.dropHead();
         }
     }
 

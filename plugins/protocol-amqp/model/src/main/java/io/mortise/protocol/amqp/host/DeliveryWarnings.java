@@ -7,7 +7,6 @@ import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
-import io.mortise.spi.queue.QueueOptions;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,11 +47,7 @@ public final class DeliveryWarnings {
     }
 
     /** Called when a classic or quorum queue is declared, recovered or changed by a policy. */
-    void configured(
-            String queue,
-            FieldTable arguments,
-            Map<String, Object> policies,
-            QueueOptions options) {
+    void configured(String queue, FieldTable arguments, Map<String, Object> policies) {
         if (QueueSettings.isQuorum(arguments)) {
             // This is the default of all quorum queues, so only the first one is named.
             if (arguments.get("x-delivery-limit") == null
@@ -65,14 +60,6 @@ public final class DeliveryWarnings {
                             + " policy delivery-limit, to -1 for no limit",
                         queue);
             }
-        } else if (options.maxPriority() > 0
-                && options.overflow() == QueueOptions.Overflow.DROP_HEAD
-                && (options.maxMessages() >= 0 || options.maxBytes() >= 0)) {
-            warn(
-                    "Priority queue '{}' in vhost '{}' drops its oldest message when it is full."
-                            + " RabbitMQ drops the oldest message of the highest priority. To drop"
-                            + " none, set x-overflow to reject-publish",
-                    queue);
         }
     }
 

@@ -136,7 +136,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
                     QueueSettings.of(
                             arguments, policies, effective.policy(), artemis ? name : null);
             if (!artemis) {
-                host.warnings().configured(name, arguments, policies, settings.options());
+                host.warnings().configured(name, arguments, policies);
             }
         }
         QueueSettings known = last;

@@ -81,6 +81,30 @@ class DeniedTopicsInCopiesTest extends DenialFixture {
     }
 
     @Test
+    void noExchangeLeadsADeniedTopicToAnotherUsersDeadLetterRoute() throws Exception {
+        Account boss = tenant("forge");
+        Account bob = new Account("bob@forge", "forge").create(broker, "operator");
+        command(0, "acl add --deny --tenant forge --user bob@forge --operation read payroll");
+        try (Connection owner = boss.amqp(broker);
+                Connection other = bob.amqp(broker)) {
+            owner.createChannel()
+                    .queueDeclare("relay", true, false, false, relayTo("amq.topic", "public"));
+            Channel channel = other.createChannel();
+            channel.queueBind("relay", "amq.fanout", "");
+            channel.exchangeBind("amq.fanout", "amq.topic", "weather.#");
+            channel.exchangeBind("amq.headers", "amq.topic", "#");
+
+            assertThatThrownBy(
+                            () ->
+                                    other.createChannel()
+                                            .exchangeBind("amq.fanout", "amq.topic", "#"))
+                    .hasStackTraceContaining("could be dead-lettered");
+            assertThatThrownBy(() -> other.createChannel().queueBind("relay", "amq.headers", ""))
+                    .hasStackTraceContaining("could be dead-lettered");
+        }
+    }
+
+    @Test
     void theTopicOfAStreamIsOpenUntilItCanHoldACopy() throws Exception {
         Account boss = tenant("firm");
         Account bob = new Account("bob@firm", "firm").create(broker, "reader");

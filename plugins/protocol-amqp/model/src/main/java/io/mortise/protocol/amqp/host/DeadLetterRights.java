@@ -9,6 +9,7 @@ import io.mortise.protocol.amqp.mapping.Addresses.Origin;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.RoutingTable;
 import io.mortise.protocol.amqp.routing.Words;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -27,6 +28,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -176,23 +178,42 @@ public final class DeadLetterRights {
     }
 
     /**
-     * Checks a new binding that adds messages to a queue. A binding has no author, so the user must
-     * be the author of the queue's route, or be denied nothing that the key selects. A key without
-     * wildcards selects one address, which {@link TopicDenials#cover} tests.
+     * Checks a new binding that adds messages of {@code amq.topic} to queues, directly or through
+     * other exchanges. A binding has no author, so the user must be the author of each queue's
+     * route, or be denied nothing that the binding can select.
      */
-    public @Nullable String refusalOfBinding(Binding binding, DeclaredQueue queue) {
-        DeadLetterTarget target = queue.settings().deadLetters();
-        List<String> words = Words.of(binding.routingKey());
-        if (target == null
-                || !target.exchange().equals(Exchange.AMQ_TOPIC)
-                || !binding.source().equals(Exchange.AMQ_TOPIC)
-                || !(words.contains("*") || words.contains("#"))
-                || (author != null && author.equals(queue.author()))) {
+    public @Nullable String refusalOfBinding(VirtualHost virtualHost, Binding binding) {
+        if (!maySelectDenied(virtualHost.table(), binding)) {
             return null;
         }
-        return isDeniedAny(Operation.READ, rule -> mayApplyBelow(words.getFirst(), rule))
+        Set<String> queues =
+                binding.toQueue()
+                        ? Set.of(binding.destination())
+                        : virtualHost.table().queuesBehind(binding.destination());
+        return queues.stream().anyMatch(it -> hasRouteOfOtherUser(virtualHost.queue(it)))
                 ? refusalOfAnyOrigin()
                 : null;
+    }
+
+    /** A key without wildcards selects one address, which {@link TopicDenials#cover} tests. */
+    private boolean maySelectDenied(RoutingTable table, Binding binding) {
+        if (!binding.source().equals(Exchange.AMQ_TOPIC)) {
+            return table.reaches(Exchange.AMQ_TOPIC, binding.source())
+                    && isDeniedAny(Operation.READ, _ -> true);
+        }
+        List<String> words = Words.of(binding.routingKey());
+        return (words.contains("*") || words.contains("#"))
+                && isDeniedAny(Operation.READ, rule -> mayApplyBelow(words.getFirst(), rule));
+    }
+
+    private boolean hasRouteOfOtherUser(@Nullable DeclaredQueue queue) {
+        if (queue == null) {
+            return false;
+        }
+        DeadLetterTarget target = queue.settings().deadLetters();
+        return target != null
+                && target.exchange().equals(Exchange.AMQ_TOPIC)
+                && (author == null || !author.equals(queue.author()));
     }
 
     /** Checks the queue in which a letter has died, and the exchanges that it came from. */

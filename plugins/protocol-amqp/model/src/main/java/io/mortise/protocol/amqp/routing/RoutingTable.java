@@ -410,17 +410,33 @@ public final class RoutingTable {
      * in this exchange and in every exchange that it may forward to.
      */
     public boolean isDecidedByKey(String exchange) {
-        return !reachesAny(exchange, it -> !it.isDecidedByKey());
+        return !reachesAny(exchange, it -> !it.exchange.isDecidedByKey());
     }
 
     /**
      * Returns true if two exchanges are the same, or the first may forward messages to the second.
      */
     public boolean reaches(String from, String to) {
-        return reachesAny(from, it -> it.name().equals(to));
+        return reachesAny(from, it -> it.exchange.name().equals(to));
     }
 
-    private boolean reachesAny(String exchange, Predicate<Exchange> wanted) {
+    /**
+     * Returns the queues that are bound to an exchange, or to one that it may forward messages to.
+     */
+    public Set<String> queuesBehind(String exchange) {
+        Set<String> queues = new HashSet<>();
+        reachesAny(
+                exchange,
+                node -> {
+                    node.from.stream()
+                            .filter(Binding::toQueue)
+                            .forEach(it -> queues.add(it.destination()));
+                    return false;
+                });
+        return queues;
+    }
+
+    private boolean reachesAny(String exchange, Predicate<Node> wanted) {
         lock.readLock().lock();
         try {
             Set<String> seen = new HashSet<>();
@@ -430,7 +446,7 @@ public final class RoutingTable {
                 if (node == null || !seen.add(node.exchange.name())) {
                     continue;
                 }
-                if (wanted.test(node.exchange)) {
+                if (wanted.test(node)) {
                     return true;
                 }
                 node.toExchanges.forEach(it -> next.add(it.destination()));

@@ -134,10 +134,11 @@ public final class Access {
         return rights.author();
     }
 
-    /** Like {@link #deadLetterRoute}, for the messages that a new binding adds to a queue. */
-    void feed(AmqpConnection client, Binding binding, DeclaredQueue queue) {
-        if (queue.settings().deadLetters() != null) {
-            refuseIf(deadLetterRights(client).refusalOfBinding(binding, queue));
+    /** Like {@link #deadLetterRoute}, for the messages that a new binding adds to queues. */
+    void feed(AmqpConnection client, VirtualHost host, Binding binding) {
+        DeclaredQueue queue = binding.toQueue() ? host.queue(binding.destination()) : null;
+        if (!binding.toQueue() || (queue != null && queue.settings().deadLetters() != null)) {
+            refuseIf(deadLetterRights(client).refusalOfBinding(host, binding));
         }
     }
 

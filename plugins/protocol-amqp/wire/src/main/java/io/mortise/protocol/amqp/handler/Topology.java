@@ -177,10 +177,9 @@ public final class Topology {
     public CompletionStage<Void> bind(AmqpConnection client, Binding binding) {
         checkBinding(client, binding);
         VirtualHost host = host(client);
-        DeclaredQueue queue = binding.toQueue() ? host.queue(binding.destination()) : null;
         boolean known = host.table().has(binding);
-        if (queue != null && !known) {
-            access.feed(client, binding, queue);
+        if (!known) {
+            access.feed(client, host, binding);
         }
         return host.bind(binding, loop(client))
                 .thenComposeAsync(

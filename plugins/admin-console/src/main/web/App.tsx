@@ -28,6 +28,7 @@ import { Queries } from "./pages/Queries";
 import { Queue, Queues } from "./pages/Queues";
 import { Retained } from "./pages/Retained";
 import { Rules } from "./pages/Rules";
+import { Subject, Subjects } from "./pages/Schemas";
 import { Session, Sessions } from "./pages/Sessions";
 import { Storage } from "./pages/Storage";
 import { Tenant } from "./pages/Tenant";
@@ -93,6 +94,7 @@ const SECTIONS: Section[] = [
   },
   { id: "retained", group: "Messages", label: "Retained messages", list: Retained },
   { id: "delayed", group: "Messages", label: "Delayed messages", list: Delayed, item: DelayedOfTopic },
+  { id: "schemas", group: "Messages", label: "Schemas", list: Subjects, item: Subject },
   { id: "transactions", group: "Applications", label: "Open transactions", list: Transactions },
   {
     id: "connectors",

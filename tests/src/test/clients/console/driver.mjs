@@ -20,6 +20,7 @@ import * as operations from "./operations.mjs";
 import * as operator from "./operator.mjs";
 import * as profile from "./profile.mjs";
 import * as queries from "./queries.mjs";
+import * as schemas from "./schemas.mjs";
 import * as status from "./status.mjs";
 import * as walks from "./walks.mjs";
 
@@ -38,6 +39,7 @@ const steps = {
   ...operator,
   ...profile,
   ...queries,
+  ...schemas,
   ...status,
   ...walks,
   expectRefusals,

@@ -74,6 +74,7 @@ export async function emptyPages() {
     ["queues", "No queues"],
     ["retained", "No retained messages"],
     ["delayed", "No message is delayed"],
+    ["schemas", "The schema registry is not installed"],
     ["transactions", "No transaction is open"],
     ["bindings", "No bindings"],
     ["nodes", "This broker is not replicated"],

@@ -12,6 +12,7 @@ const PATHS = {
   exchanges: "M3 12h6M9 12l6-7h6M9 12h12M9 12l6 7h6",
   retained: "M6 3h12v18l-6-5-6 5z",
   delayed: "M6 3h12M6 21h12M7 3v4l10 10v4M17 3v4L7 17v4",
+  schemas: "M9 4C5 4 9 12 4 12c5 0 1 8 5 8M15 4c4 0 0 8 5 8-5 0-1 8-5 8",
   transactions: "M9 4H5v16h4M15 4h4v16h-4M9 12l2 2 4-4",
   nodes: "M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4",
   storage: "M3 14l3-9h12l3 9v5H3zM3 14h18M17 16.5h.01",

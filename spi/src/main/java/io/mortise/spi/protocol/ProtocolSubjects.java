@@ -40,6 +40,9 @@ public interface ProtocolSubjects {
     List<Declared> declareSubjects(
             TenantId tenant, List<String> subjects, boolean dryRun, Rights rights);
 
+    /** Returns the view of the subjects for the console. */
+    SubjectBrowser browser();
+
     /** The rights of the caller in the tenant. */
     @ProviderType
     interface Rights {

@@ -418,6 +418,9 @@ class OpenApiTest {
         api.post("/subjects", subjects);
         api.call(400, "POST", "/subjects", subjects.replace("7", "8"));
         api.get("/subjects");
+        api.get("/schemas");
+        api.get("/schemas/s");
+        api.post("/schemas/s/compare", "{'from': 1, 'schema': 'false'}");
     }
 
     private static void topology() {

@@ -133,6 +133,10 @@ class SubjectManifestTest {
             assertThat(ann.call("GET /api/v1/subjects").path("subjects"))
                     .extracting(it -> it.path("name").asText())
                     .containsExactly("anns-value");
+            assertThat(ann.call("GET /api/v1/schemas").path("subjects"))
+                    .extracting(it -> it.path("name").asText())
+                    .containsExactly("anns-value");
+            assertThat(ann.send("GET /api/v1/schemas/order", "").statusCode()).isEqualTo(403);
             Map<String, String> refused =
                     Map.of(
                             "/subjects " + added,
@@ -140,6 +144,8 @@ class SubjectManifestTest {
                             "/subjects [{'name': 'anns-value', 'compatibility': 'full'}]",
                             "alter_configs the topic",
                             "/subjects [{'name': 'order'}]",
+                            "describe the topic",
+                            "/schemas/order/compare {'from': 1, 'to': 1}",
                             "describe the topic",
                             "/schemas/import {'url': '" + here.url() + "'}",
                             "alter the cluster");

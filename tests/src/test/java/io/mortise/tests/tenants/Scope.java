@@ -42,7 +42,8 @@ enum Scope {
                     GET /queues/{name}/consumers; POST /exchanges/{name}/publish
                     POST /groups/{name}/create; POST /groups/{name}/delete-offsets; GET /attention
                     POST /queues/{name}/move; POST /queues/{name}/discard
-                    GET,POST /subjects; POST /subjects/validate
+                    GET,POST /subjects; POST /subjects/validate; GET /schemas; GET /schemas/{name}
+                    POST /schemas/{name}/compare
                     """,
                     """
                     GET /client-events; GET /bans; PUT,DELETE /bans/{type}/{name}; GET,POST /traces

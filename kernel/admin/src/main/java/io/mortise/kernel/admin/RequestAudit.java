@@ -48,8 +48,8 @@ public final class RequestAudit {
                             "POST /api/v1/.+/delete",
                             "PATCH /api/v1/(topics/[^/]+|connectors/[^/]+/positions)",
                             "PUT /api/v1/topology/[^/]+"));
-    private static final Pattern TOPOLOGY_CHECK =
-            Pattern.compile("/api/v1/topology/[^/]+/validate");
+    private static final Pattern NAMED_CHECK =
+            Pattern.compile("/api/v1/(topology/[^/]+/validate|schemas/[^/]+/compare)");
     private static final Pattern PUBLISH = Pattern.compile("/api/v1/exchanges/[^/]+/publish");
     private static final Pattern DECODE = Pattern.compile("/api/v1/formats/[^/]+/decode");
     private static final Set<String> CHECKS =
@@ -174,7 +174,7 @@ public final class RequestAudit {
         }
         return CHECKS.contains(request.path())
                 || DECODE.matcher(request.path()).matches()
-                || TOPOLOGY_CHECK.matcher(request.path()).matches();
+                || NAMED_CHECK.matcher(request.path()).matches();
     }
 
     /**

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.util.RawValue;
 
 import io.mortise.kernel.admin.AdminCall;
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.Page;
 import io.mortise.kernel.admin.Right;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.spi.Reason;
@@ -14,16 +15,20 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.protocol.ProtocolSubjects;
 import io.mortise.spi.protocol.ProtocolSubjects.Declared;
+import io.mortise.spi.protocol.SubjectBrowser;
+import io.mortise.spi.protocol.SubjectBrowser.Subject;
+import io.mortise.spi.protocol.SubjectBrowser.Version;
 import io.mortise.spi.security.ResourceType;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * {@code /subjects}: the schema registry's subjects as manifests have them. The plugin reads their
- * contents, and decides which rights they need.
+ * {@code /subjects} and {@code /schemas}: the schema registry's subjects, for manifests and the
+ * console. The plugin reads their contents, and decides which rights they need.
  */
 final class SubjectRoutes {
     private static final String PLUGIN = "schema-registry";
@@ -46,6 +51,9 @@ final class SubjectRoutes {
                 "/subjects/validate",
                 Right.CHECKED_BY_HANDLER,
                 call -> routes.declare(call, true));
+        router.route("GET", "/schemas", Right.CHECKED_BY_HANDLER, routes::summarize);
+        router.route("GET", "/schemas/{name}", Right.CHECKED_BY_HANDLER, routes::describe);
+        router.route("POST", "/schemas/{name}/compare", Right.CHECKED_BY_HANDLER, routes::compare);
     }
 
     private ProtocolSubjects registry() {
@@ -71,6 +79,50 @@ final class SubjectRoutes {
         String prefix = call.query("prefix").text("prefix");
         List<String> subjects = registry().exportSubjects(call.tenant(), prefix, rights(call));
         return Map.of("subjects", subjects.stream().map(RawValue::new).toList());
+    }
+
+    private Object summarize(AdminCall call) {
+        Page<Subject> page = Page.of(call);
+        boolean installed =
+                isInstalled.test(PLUGIN) || !protocols.with(ProtocolSubjects.class).isEmpty();
+        if (installed) {
+            registry()
+                    .browser()
+                    .subjects(call.tenant(), it -> page.wants(it) && page.matches(it), rights(call))
+                    .forEach(it -> page.offer(it.name(), it));
+        }
+        Map<String, Object> answer =
+                new LinkedHashMap<>(page.answer("subjects", SubjectRoutes::summary));
+        answer.put("installed", installed);
+        return answer;
+    }
+
+    private static Map<String, Object> summary(Subject subject) {
+        List<Version> live = subject.versions().stream().filter(it -> !it.deleted()).toList();
+        return Map.of(
+                "name", subject.name(),
+                "compatibility", subject.compatibility(),
+                "versionCount", live.size(),
+                "latest", (live.isEmpty() ? subject.versions() : live).getLast());
+    }
+
+    private Object describe(AdminCall call) {
+        call.query();
+        return registry().browser().subject(call.tenant(), call.variable("name"), rights(call));
+    }
+
+    private Object compare(AdminCall call) {
+        call.query();
+        AdminCall.Body body = call.body("from", "to", "schema");
+        if (!body.has("from") || body.has("to") == body.has("schema")) {
+            throw AdminCall.invalid("give 'from', and either 'to' or 'schema'");
+        }
+        SubjectBrowser browser = registry().browser();
+        String name = call.variable("name");
+        int from = body.integer("from", 0);
+        return body.has("to")
+                ? browser.compare(call.tenant(), name, from, body.integer("to", 0), rights(call))
+                : browser.compare(call.tenant(), name, from, body.text("schema"), rights(call));
     }
 
     private Object declare(AdminCall call, boolean dryRun) {

@@ -1025,6 +1025,99 @@ paths:
                   obstacle: {type: string, description: Why no further message can be moved now. Absent if nothing prevents it}
         default: {$ref: '#/components/responses/Refused'}
 
+  /schemas:
+    get:
+      operationId: summarizeSubjects
+      tags: [schemas]
+      summary: List the subjects with their latest versions
+      description: Has those whose topics the caller may `describe`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [subjects, next, installed]
+                properties:
+                  subjects:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, compatibility, versionCount, latest]
+                      properties:
+                        name: {type: string}
+                        compatibility: {type: string}
+                        versionCount: {type: integer, description: Without the soft-deleted versions}
+                        latest: {$ref: '#/components/schemas/SchemaVersion'}
+                  next: {$ref: '#/components/schemas/Next'}
+                  installed: {type: boolean, description: False without the plugin schema-registry}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /schemas/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getSubject
+      tags: [schemas]
+      summary: List a subject's versions
+      description: Needs `describe` on the subject's topic.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, compatibility, versions]
+                properties:
+                  name: {type: string}
+                  compatibility: {type: string}
+                  versions: {type: array, items: {$ref: '#/components/schemas/SchemaVersion'}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /schemas/{name}/compare:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: compareSchemas
+      x-discards: never
+      tags: [schemas]
+      summary: Compare a version with another one or with a draft
+      description: Stores nothing. Needs `describe` on the subject's topic.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [from]
+              properties:
+                from: {type: integer, description: A version}
+                to: {type: integer, description: Another version}
+                schema: {type: string, description: 'Instead of `to`, a draft with the type and references of `from`'}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [from, to, backward, forward, refusals]
+                properties:
+                  from: {type: string, description: The source text}
+                  to: {type: string}
+                  backward: {type: array, items: {type: string}, description: Why a reader of `to` cannot read the values of `from`}
+                  forward: {type: array, items: {type: string}, description: Why a reader of `from` cannot read the values of `to`}
+                  refusals: {type: array, items: {type: string}, description: Why the subject's level would refuse the draft}
+        default: {$ref: '#/components/responses/Refused'}
+
   /subjects:
     get:
       operationId: listSubjects
@@ -1489,6 +1582,14 @@ components:
               changed: {type: boolean, description: 'False if the object existed as given or, for a deletion, did not exist'}
               loss: {$ref: '#/components/schemas/Loss'}
   schemas:
+    SchemaVersion:
+      type: object
+      required: [version, id, type, deleted]
+      properties:
+        version: {type: integer}
+        id: {type: integer}
+        type: {type: string, x-extensible-enum: [AVRO, JSON, PROTOBUF]}
+        deleted: {type: boolean, description: True for a soft-deleted version}
     Subject:
       type: object
       required: [name]

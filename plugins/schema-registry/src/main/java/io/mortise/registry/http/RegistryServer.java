@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.registry.http;
 
+import io.mortise.registry.store.StoredSubjects;
+import io.mortise.spi.protocol.SubjectBrowser;
 import io.mortise.connections.ConnectionSet;
 import io.mortise.connections.http.HttpPipeline;
 import io.mortise.connections.http.RequestAggregator;
@@ -109,6 +111,11 @@ public final class RegistryServer
     public List<Declared> declareSubjects(
             TenantId tenant, List<String> subjects, boolean dryRun, Rights rights) {
         return new ManifestSubjects(store, limits, tenant, rights).declare(subjects, dryRun);
+    }
+
+    @Override
+    public SubjectBrowser browser() {
+        return new StoredSubjects(store, maxRequestBytes);
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.mortise.registry.store;
 
 import static io.mortise.registry.store.RegistryException.INVALID_SCHEMA;
 
+import io.mortise.registry.type.ParsedSchema;
 import io.mortise.registry.type.SchemaType;
 import io.mortise.schemas.RegisteredSchema;
 
@@ -21,7 +22,7 @@ public record Schemas(Catalog catalog) {
     private static final int MAX_REFERENCES = 1_000;
     private static final int MAX_REFERENCE_DEPTH = 100;
     private static final int MAX_REFERENCED_CHARACTERS = 16 << 20;
-    private static final int MAX_FAULTS = 100;
+    static final int MAX_FAULTS = 100;
 
     /**
      * Parses a schema. A reference to the latest version is given its number.
@@ -57,6 +58,10 @@ public record Schemas(Catalog catalog) {
     /** Returns a stored schema with the texts of its references. */
     public RegisteredSchema source(StoredSchema schema) {
         return source(schema.text(), schema.references());
+    }
+
+    ParsedSchema parse(StoredSchema schema) {
+        return schema.type().parse(source(schema));
     }
 
     private RegisteredSchema source(String text, List<Reference> references) {
@@ -139,10 +144,7 @@ public record Schemas(Catalog catalog) {
             if (!same.contains(version.id())) {
                 StoredSchema stored = catalog.schema(version.id());
                 List<String> faults =
-                        level.faults(
-                                candidate.parsed(),
-                                stored.type().parse(source(stored)),
-                                version.number());
+                        level.faults(candidate.parsed(), parse(stored), version.number());
                 if (!faults.isEmpty()) {
                     return faults.stream().limit(MAX_FAULTS).toList();
                 }

@@ -30,7 +30,11 @@ public interface SchemaProvider {
     /** The schemas of all tenants. Methods may be called from any thread, and do not block. */
     @ConsumerType
     interface Schemas extends AutoCloseable {
-        /** Returns a check of values against a subject, which may not exist. */
+        /**
+         * Returns a check of values against a subject, which may not exist. It refuses a value with
+         * {@code UNKNOWN_RESOURCE} if the subject or the named version is missing, and otherwise
+         * with {@code SCHEMA_MISMATCH}.
+         */
         ValueCheck check(Topic topic, String subject, Mode mode);
 
         /**

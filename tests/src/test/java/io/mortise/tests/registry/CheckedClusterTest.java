@@ -107,6 +107,12 @@ class CheckedClusterTest {
                         new StringSerializer())) {
             assertThatThrownBy(() -> kafka.send(new ProducerRecord<>("counts", "1.5")).get())
                     .hasCauseInstanceOf(InvalidRecordException.class);
+            // A broker node refuses an unknown id for good only after the producer's retry.
+            assertThatThrownBy(
+                            () ->
+                                    kafka.send(new ProducerRecord<>("counts", "\0\0\0\0\7" + GOOD))
+                                            .get())
+                    .hasCauseInstanceOf(InvalidRecordException.class);
             kafka.send(new ProducerRecord<>("counts", GOOD)).get();
         }
     }

@@ -22,11 +22,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Consumer;
 
 /** Checks and decodes the values of topics with the running schema plugin. Thread-safe. */
 public final class TopicSchemas {
     private final Metadata metadata;
     private final ConcurrentLinkedDeque<Schemas> running = new ConcurrentLinkedDeque<>();
+
+    /** Null on the active node. */
+    private volatile @Nullable UnknownSchemas unknownSchemas;
 
     /** The configs of a topic with a check. */
     public record Rule(String subject, Mode mode) {
@@ -43,6 +47,15 @@ public final class TopicSchemas {
 
     TopicSchemas(Metadata metadata) {
         this.metadata = metadata;
+    }
+
+    /**
+     * Declares that this node's metadata may lag behind the active node's.
+     *
+     * @param sync runs a task once the node has all metadata that is committed at the call
+     */
+    public void catchUpWith(Consumer<Runnable> sync) {
+        unknownSchemas = new UnknownSchemas(sync);
     }
 
     /** Uses a plugin's schemas until the registration is closed. */
@@ -66,7 +79,13 @@ public final class TopicSchemas {
     @Nullable ValueCheck check(BrokerTopic topic, Rule rule) {
         Schemas schemas = running.peekFirst();
         if (schemas != null) {
-            return schemas.check(topic, rule.subject(), rule.mode());
+            ValueCheck check = schemas.check(topic, rule.subject(), rule.mode());
+            return (bytes, index, length, header) -> {
+                Refusal refusal = check.check(bytes, index, length, header);
+                return refusal != null && refusal.reason() == Reason.UNKNOWN_RESOURCE
+                        ? unknown(topic, refusal.message())
+                        : refusal;
+            };
         }
         return rule.mode() == Mode.WARN
                 ? null
@@ -75,6 +94,13 @@ public final class TopicSchemas {
                                 Reason.NOT_READY,
                                 "topic '%s' has %s, but the plugin schema-registry is not running"
                                         .formatted(topic.name(), VALUE_SCHEMA_SUBJECT.key));
+    }
+
+    private Refusal unknown(BrokerTopic topic, String description) {
+        UnknownSchemas lagging = unknownSchemas;
+        return lagging == null
+                ? new Refusal(Reason.SCHEMA_MISMATCH, description)
+                : lagging.refusal(topic.tenant(), description);
     }
 
     /**

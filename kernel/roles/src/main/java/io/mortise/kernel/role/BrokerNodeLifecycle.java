@@ -250,6 +250,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                             role, environment, listeners, memory, security, console, relay);
             MemberRoutes.addForwardedView(admins.api(), role);
             NodeParts.registerAuthenticators(core, security);
+            topics.schemas().catchUpWith(uplink::sync);
             plugins.register(new SchemaActivator(environment, topics));
             plugins.register(protocols);
             plugins.register(admins);

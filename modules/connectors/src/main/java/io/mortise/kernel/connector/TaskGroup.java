@@ -24,6 +24,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.TaskPlacement;
 import io.mortise.spi.plugin.PluginContext;
+import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
@@ -294,13 +295,9 @@ public final class TaskGroup implements AutoCloseable {
      */
     Conversion conversion() {
         List<SettingFault> faults = new ArrayList<>();
-        TopicSchemas schemas = services.topics().schemas();
         Formats formats =
                 services.formats()
-                        .with(
-                                (bytes, headers, name) ->
-                                        schemas.decode(
-                                                definition.tenant(), null, bytes, headers, name));
+                        .with((bytes, headers, name) -> decode(null, bytes, headers, name));
         Conversion made = Conversion.of(settings.broker(), formats, plugin.random(), faults);
         if (!faults.isEmpty()) {
             SettingFault first = faults.getFirst();
@@ -324,11 +321,26 @@ public final class TaskGroup implements AutoCloseable {
         TenantId tenant = definition.tenant();
         BrokerTopic topic = services.topics().find(tenant, name);
         String subject = topic == null ? null : TopicSchemas.subjectOf(topic);
-        TopicSchemas schemas = services.topics().schemas();
         return subject == null
                 ? null
-                : (bytes, headers, header) ->
-                        schemas.decode(tenant, subject, bytes, headers, header);
+                : (bytes, headers, name) -> decode(subject, bytes, headers, name);
+    }
+
+    /** See {@link TopicSchemas#decode}. A node for connectors may not have a new schema yet. */
+    private byte @Nullable [] decode(
+            @Nullable String subject, byte[] bytes, List<Header> headers, String header) {
+        TopicSchemas schemas = services.topics().schemas();
+        TenantId tenant = definition.tenant();
+        try {
+            byte[] json = schemas.decode(tenant, subject, bytes, headers, header);
+            if (json != null || schemas.decode(tenant, null, bytes, headers, header) == null) {
+                return json;
+            }
+        } catch (IllegalArgumentException _) {
+            // The second attempt reports it.
+        }
+        backend().sync();
+        return schemas.decode(tenant, subject, bytes, headers, header);
     }
 
     /** Restarts all tasks asynchronously. */

@@ -13,6 +13,7 @@ import io.mortise.spi.broker.ValueCheck;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.NoSuchElementException;
 
 /** Checks values against one subject. Not thread-safe. */
 final class SubjectCheck implements ValueCheck {
@@ -45,11 +46,16 @@ final class SubjectCheck implements ValueCheck {
         try {
             validate(bytes.slice(index, length), header);
             return null;
+        } catch (NoSuchElementException e) {
+            return refusal(Reason.UNKNOWN_RESOURCE, e);
         } catch (IllegalArgumentException e) {
-            return new Refusal(
-                    Reason.SCHEMA_MISMATCH,
-                    "the value does not fit subject '" + subject + "': " + e.getMessage());
+            return refusal(Reason.SCHEMA_MISMATCH, e);
         }
+    }
+
+    private Refusal refusal(Reason reason, RuntimeException cause) {
+        return new Refusal(
+                reason, "the value does not fit subject '" + subject + "': " + cause.getMessage());
     }
 
     private void validate(ByteBuffer value, byte @Nullable [] header) {
@@ -63,7 +69,7 @@ final class SubjectCheck implements ValueCheck {
         }
         StoredSchema schema = named.schemaIn(catalog, subject);
         if (schema == null) {
-            throw new IllegalArgumentException("no version has " + named.name());
+            throw new NoSuchElementException("no version has " + named.name());
         } else if (readers == null) {
             acceptedId = schema.id();
         } else {
@@ -75,7 +81,7 @@ final class SubjectCheck implements ValueCheck {
         Version latest = catalog.latest(subject);
         StoredSchema schema = latest == null ? null : catalog.find(latest.id());
         if (schema == null) {
-            throw new IllegalArgumentException("the registry has no such subject");
+            throw new NoSuchElementException("the registry has no such subject");
         } else if (schema.type() != SchemaType.JSON) {
             throw new IllegalArgumentException(
                     "it has no schema id, which readers of " + schema.type() + " need");

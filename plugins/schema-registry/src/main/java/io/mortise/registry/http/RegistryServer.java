@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.registry.http;
 
-import io.mortise.registry.store.StoredSubjects;
-import io.mortise.spi.protocol.SubjectBrowser;
 import io.mortise.connections.ConnectionSet;
 import io.mortise.connections.http.HttpPipeline;
 import io.mortise.connections.http.RequestAggregator;
@@ -12,6 +10,7 @@ import io.mortise.registry.copy.ManifestSubjects;
 import io.mortise.registry.copy.RegistryCopy;
 import io.mortise.registry.store.RegistryException;
 import io.mortise.registry.store.Store;
+import io.mortise.registry.store.StoredSubjects;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.connector.RemoteRegistry;
 import io.mortise.spi.connector.SchemaImporter;
@@ -20,6 +19,7 @@ import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolSubjects;
+import io.mortise.spi.protocol.SubjectBrowser;
 import io.mortise.spi.protocol.TenantRestrictions;
 import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.security.Principal;

@@ -93,6 +93,11 @@ abstract class DatabaseSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsJson(Settings settings) {
+        return true;
+    }
+
+    @Override
     public boolean needsOffsetOrder(Settings settings) {
         return false;
     }

@@ -22,6 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -116,7 +117,9 @@ final class MemberSupervisor implements RunningNode {
         this.options = options;
         this.clock = options.clock();
         this.nodeId = options.config().nodeId();
-        new StandbyPromotion(options).resume();
+        if (Files.exists(options.data())) { // A refused first start creates no directory.
+            new StandbyPromotion(options).resume();
+        }
         this.current = open();
         DedicatedThreads.start("mortise-cluster", this::run);
     }

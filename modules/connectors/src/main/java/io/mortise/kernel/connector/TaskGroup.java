@@ -323,7 +323,7 @@ public final class TaskGroup implements AutoCloseable {
         String subject = topic == null ? null : TopicSchemas.subjectOf(topic);
         return subject == null
                 ? null
-                : (bytes, headers, name) -> decode(subject, bytes, headers, name);
+                : (bytes, headers, header) -> decode(subject, bytes, headers, header);
     }
 
     /** See {@link TopicSchemas#decode}. A node for connectors may not have a new schema yet. */

@@ -39,14 +39,18 @@ public final class KafkaConnect implements ConnectorProvider {
     @Override
     public Registration start(PluginContext context, Path directory) throws IOException {
         String given = context.config().optional("plugin.path");
-        return open(
-                given == null || given.isBlank()
-                        ? List.of(Files.createDirectories(directory))
-                        : Arrays.stream(given.split(",", -1))
-                                .map(String::strip)
-                                .map(Path::of)
-                                .toList(),
-                directory);
+        Registration opened =
+                open(
+                        given == null || given.isBlank()
+                                ? List.of(Files.createDirectories(directory))
+                                : Arrays.stream(given.split(",", -1))
+                                        .map(String::strip)
+                                        .map(Path::of)
+                                        .toList(),
+                        directory);
+        // Loading can take longer than the broker waits for a later call, which fails a connector.
+        var _ = connectors();
+        return opened;
     }
 
     /**

@@ -21,7 +21,11 @@ import java.util.regex.Pattern;
 /** Finds the nulls, numbers, times and UUIDs that ClickHouse would change without an error. */
 final class ClickHouseColumns {
     private static final Pattern TYPE =
-            Pattern.compile("(?:Array\\(|LowCardinality\\(|Nullable\\()*(\\w+)(?:\\((\\d))?.*");
+            Pattern.compile(
+                    "(?:(?:Array|LowCardinality|Nullable)\\(|(?:Map|SimpleAggregateFunction)\\([\\w()]+,"
+                        + " )*(\\w+)(?:\\((\\d))?.*");
+
+    private static final Pattern MAP = Pattern.compile("\\bMap\\(");
 
     /** The types that can store a null, or that contain such a type. */
     private static final Pattern NULLABLE =
@@ -63,8 +67,15 @@ final class ClickHouseColumns {
         }
     }
 
-    /** A column with its innermost type. The check is null if the server's own is sufficient. */
-    private record Column(String type, boolean array, boolean nullable, @Nullable Check check) {}
+    /**
+     * A column with its innermost type.
+     *
+     * @param collection true for an array or a map, which cannot be null itself
+     * @param maps the number of maps around the innermost type
+     * @param check null if the server's own check is sufficient
+     */
+    private record Column(
+            String type, boolean collection, long maps, boolean nullable, @Nullable Check check) {}
 
     private final Map<String, Column> columns = new HashMap<>();
 
@@ -82,7 +93,8 @@ final class ClickHouseColumns {
                         fields[0].translateEscapes(),
                         new Column(
                                 type.group(1),
-                                fields[1].startsWith("Array("),
+                                fields[1].startsWith("Array(") || fields[1].startsWith("Map("),
+                                MAP.matcher(fields[1]).region(0, type.start(1)).results().count(),
                                 NULLABLE.matcher(fields[1]).find(),
                                 check(type, readsSecondsInText)));
             }
@@ -203,10 +215,10 @@ final class ClickHouseColumns {
             if (column == null) {
                 parser.skipChildren();
             } else if (parser.hasToken(JsonToken.VALUE_NULL)
-                    && (column.array() || !column.nullable())) {
+                    && (column.collection() || !column.nullable())) {
                 skipRow(parser);
                 return "the value of '%s' is null, but its column is not Nullable".formatted(name);
-            } else if (!accepts(column, parser)) {
+            } else if (!accepts(column, column.maps(), parser)) {
                 skipRow(parser);
                 return "the value of '%s' is not a valid %s%s"
                         .formatted(name, column.type(), hint(column));
@@ -229,9 +241,18 @@ final class ClickHouseColumns {
                 : "";
     }
 
-    private static boolean accepts(Column column, JsonParser parser) throws IOException {
+    private static boolean accepts(Column column, long maps, JsonParser parser) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
             return column.nullable();
+        }
+        if (maps > 0 && parser.isExpectedStartObjectToken()) {
+            while (parser.nextFieldName() != null) {
+                parser.nextToken();
+                if (!accepts(column, maps - 1, parser)) {
+                    return false;
+                }
+            }
+            return true;
         }
         if (!parser.isExpectedStartArrayToken()) {
             Check check = column.check();
@@ -242,7 +263,7 @@ final class ClickHouseColumns {
             return check.accepts(parser);
         }
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            if (!accepts(column, parser)) {
+            if (!accepts(column, maps, parser)) {
                 return false;
             }
         }

@@ -3,6 +3,7 @@
 package io.mortise.connector.http.sink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Map.entry;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -180,25 +181,20 @@ final class ClickHouseDestination implements Destination {
 
     /** Overrides the settings with which a user's profile could lose rows without an error. */
     private Map<String, String> querySettings() {
-        boolean ignoreUnknown = settings.text("unknown.fields").equalsIgnoreCase("ignore");
+        String skip = settings.text("unknown.fields").equalsIgnoreCase("ignore") ? "1" : "0";
         return new HashMap<>(
-                Map.of(
-                        TOKEN,
-                        "",
-                        "async_insert",
-                        "0",
-                        "insert_distributed_sync",
-                        "1",
-                        "input_format_allow_errors_num",
-                        "0",
-                        "input_format_allow_errors_ratio",
-                        "0",
-                        "input_format_skip_unknown_fields",
-                        ignoreUnknown ? "1" : "0",
-                        "input_format_null_as_default",
-                        "0",
-                        "date_time_input_format",
-                        "best_effort"));
+                Map.ofEntries(
+                        entry(TOKEN, ""),
+                        entry("async_insert", "0"),
+                        entry("insert_distributed_sync", "1"),
+                        entry("input_format_allow_errors_num", "0"),
+                        entry("input_format_allow_errors_ratio", "0"),
+                        entry("input_format_skip_unknown_fields", skip),
+                        entry("input_format_json_ignore_unknown_keys_in_named_tuple", skip),
+                        entry("input_format_null_as_default", "0"),
+                        entry("input_format_ipv4_default_on_conversion_error", "0"),
+                        entry("input_format_ipv6_default_on_conversion_error", "0"),
+                        entry("date_time_input_format", "best_effort")));
     }
 
     private static String selectNames(Set<String> names) {

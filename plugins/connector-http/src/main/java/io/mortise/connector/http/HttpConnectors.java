@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http;
 
+import io.mortise.connector.http.aws.KinesisSource;
+import io.mortise.connector.http.aws.SqsSource;
 import io.mortise.connector.http.enrich.EnrichProcessor;
 import io.mortise.connector.http.sink.ClickHouseSink;
 import io.mortise.connector.http.sink.HttpSink;
@@ -12,7 +14,10 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** Provides the HTTP sink and source, the processor {@code enrich} and the database sinks. */
+/**
+ * Provides the HTTP sink and source, the processor {@code enrich}, the database sinks, and the
+ * sources for AWS.
+ */
 public final class HttpConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {
@@ -21,6 +26,8 @@ public final class HttpConnectors implements ConnectorProvider {
                 new HttpSource(),
                 new EnrichProcessor(),
                 new InfluxSink(),
-                new ClickHouseSink());
+                new ClickHouseSink(),
+                new SqsSource(),
+                new KinesisSource());
     }
 }

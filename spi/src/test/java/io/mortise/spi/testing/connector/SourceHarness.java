@@ -50,6 +50,11 @@ public final class SourceHarness extends TaskHarness {
         return Map.copyOf(positions);
     }
 
+    /** Sets a position, as an operator does while no task runs. */
+    public void setPosition(String partition, String offset) {
+        positions.put(partition, offset);
+    }
+
     /** Commits records together with their positions, as the broker's transaction does. */
     void commit(List<SourceRecord> brought) {
         for (SourceRecord record : brought) {

@@ -171,7 +171,8 @@ public final class Webhook implements AutoCloseable {
      */
     public HttpResponse<byte[]> post(URI url, byte[] body)
             throws IOException, InterruptedException, DeniedAddressException {
-        return new Exchange(postRequest(url, body), _ -> new FirstBytes(MAX_ANSWER_BYTES)).await();
+        return new Exchange(postRequest(url, Map.of(), body), _ -> new FirstBytes(MAX_ANSWER_BYTES))
+                .await();
     }
 
     /**
@@ -181,17 +182,25 @@ public final class Webhook implements AutoCloseable {
      */
     public HttpResponse<byte[]> post(URI url, byte[] body, int maxResponseBytes)
             throws IOException, InterruptedException, DeniedAddressException {
+        return post(url, Map.of(), body, maxResponseBytes);
+    }
+
+    /** Like {@link #post(URI, byte[], int)}, with headers in addition to the configured ones. */
+    public HttpResponse<byte[]> post(
+            URI url, Map<String, String> headers, byte[] body, int maxResponseBytes)
+            throws IOException, InterruptedException, DeniedAddressException {
         HttpResponse<byte[]> response =
-                new Exchange(postRequest(url, body), wholeBody(maxResponseBytes)).await();
+                new Exchange(postRequest(url, headers, body), wholeBody(maxResponseBytes)).await();
         if (response.body().length > maxResponseBytes) {
             throw new IOException("the response exceeds " + maxResponseBytes + " bytes");
         }
         return response;
     }
 
-    private HttpRequest postRequest(URI url, byte[] body) {
-        return request(settings)
-                .uri(url)
+    private HttpRequest postRequest(URI url, Map<String, String> headers, byte[] body) {
+        HttpRequest.Builder request = request(settings);
+        headers.forEach(request::setHeader);
+        return request.uri(url)
                 .version(HttpClient.Version.HTTP_1_1)
                 .POST(BodyPublishers.ofByteArray(body))
                 .build();

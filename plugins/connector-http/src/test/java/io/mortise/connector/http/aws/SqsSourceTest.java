@@ -1,0 +1,158 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.http.aws;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SourceConnector;
+import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.record.Header;
+import io.mortise.spi.testing.connector.SourceConnectorTck;
+import io.mortise.spi.testing.connector.SourceHarness;
+import io.mortise.spi.testing.connector.SourceRun;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** The kit, and the answers of SQS that an emulator does not give. */
+@Tag("system")
+class SqsSourceTest extends SourceConnectorTck {
+    private final MockSqs queue = new MockSqs();
+
+    SqsSourceTest() throws IOException {}
+
+    @Override
+    protected SourceConnector connector() {
+        return new SqsSource();
+    }
+
+    @Override
+    protected Map<String, String> settings() {
+        return queue.settings(
+                "queue.url", "http://127.0.0.1/1/orders", "visibility.timeout.seconds", "3");
+    }
+
+    @Override
+    protected void give(List<Long> numbers) throws Exception {
+        for (long number : numbers) {
+            queue.send("{\"id\": " + number + "}", Map.of());
+        }
+    }
+
+    @AfterEach
+    void close() {
+        queue.close();
+    }
+
+    @Override
+    protected void away() {
+        queue.setAway(true);
+    }
+
+    @Override
+    protected void back() {
+        queue.setAway(false);
+    }
+
+    @Test
+    void messageIsDeletedOnlyAfterItsRecordIsStored() throws Exception {
+        queue.send(
+                "°€😀",
+                Map.of(
+                        "Attributes", Map.of("MessageGroupId", "group", "SentTimestamp", "5"),
+                        "MessageAttributes",
+                                Map.of(
+                                        "raw",
+                                        Map.of(
+                                                "DataType",
+                                                "Binary",
+                                                "BinaryValue",
+                                                new byte[] {0, -1}))));
+        try (var harness = new SourceHarness(connector(), "move", settings());
+                SourceRun run = harness.task()) {
+            run.start();
+            List<SourceRecord> records = run.poll();
+            assertThat(queue.size()).isOne();
+            run.committed(records);
+            assertThat(queue.size()).isZero();
+
+            SourceRecord record = records.getFirst();
+            assertThat(record.value()).asString(UTF_8).isEqualTo("°€😀");
+            assertThat(record.key()).asString().isEqualTo("group");
+            assertThat(record.headers())
+                    .map(Header::name)
+                    .containsExactly("raw", "sqs.message.id", "sqs.sent.ms");
+            assertThat(record.headers().getFirst().value()).containsExactly(0, -1);
+        }
+    }
+
+    @Test
+    void faultsAreReported() throws Exception {
+        try (var harness = new SourceHarness(connector(), "move", settings());
+                SourceRun run = harness.task()) {
+            run.start();
+            give(List.of(1L, 2L));
+            queue.failOneDeletion();
+            assertThatThrownBy(() -> run.committed(run.poll()))
+                    .isInstanceOf(RetriableException.class)
+                    .hasMessageContaining("InternalError");
+            assertThat(queue.size()).isOne();
+
+            queue.send("changed", Map.of("MD5OfBody", "0"));
+            assertThatThrownBy(run::poll)
+                    .isInstanceOf(RetriableException.class)
+                    .hasMessageContaining("checksum");
+
+            queue.failOnce("ReceiveMessage", "QueueDoesNotExist");
+            assertThatThrownBy(run::poll).isInstanceOf(RefusedException.class);
+        }
+    }
+
+    /** The expected signature was computed by botocore. */
+    @Test
+    void signatureEqualsThatOfAmazonsLibrary() throws Exception {
+        var settings =
+                new Settings(
+                        Map.of(
+                                "region",
+                                "eu-west-1",
+                                "access.key.id",
+                                "AKID",
+                                "secret.access.key",
+                                "se+cr/et",
+                                "session.token",
+                                "to/ken="));
+        var signer =
+                new RequestSigner(
+                        settings, "sqs", AwsSettings.endpoint(settings, "sqs").getRawAuthority());
+
+        Map<String, String> headers =
+                signer.sign(
+                        Map.of(
+                                "content-type",
+                                "application/x-amz-json-1.0",
+                                "x-amz-target",
+                                "AmazonSQS.ReceiveMessage"),
+                        "{}".getBytes(UTF_8),
+                        Instant.parse("2026-03-04T05:06:07Z"));
+
+        assertThat(headers)
+                .containsEntry(
+                        "authorization",
+                        "AWS4-HMAC-SHA256 Credential=AKID/20260304/eu-west-1/sqs/aws4_request,"
+                            + " SignedHeaders=content-type;host;x-amz-date;x-amz-security-token;x-amz-target,"
+                            + " Signature=c407139561502a5686dd989510f005182c7c7c6d2c4c254a5720add18e9dd727");
+    }
+}

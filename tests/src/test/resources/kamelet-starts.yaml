@@ -1,21 +1,13 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Settings for the Kamelets that have no route in crash-routes.yaml. Port 1 is closed, and no name resolves.
+# Settings for the Kamelets that have no route in crash-routes.yaml or compared-routes.yaml.
+# Port 1 is closed, and no name resolves.
 # 'error' is the expected text of a client that hides the cause, or that retries for minutes by itself.
-aws-dynamodb-sink: {table: t, region: eu-west-1, accessKey: AKID, secretKey: SECRET, overrideEndpoint: true, uriEndpointOverride: 'http://127.0.0.1:1'}
-aws-eventbridge-sink: {eventbusNameOrArn: b, resourcesArn: r, eventSource: s, detailType: d, region: eu-west-1, accessKey: AKID, secretKey: SECRET,
-                       overrideEndpoint: true, uriEndpointOverride: 'http://127.0.0.1:1'}
-aws-firehose-sink: {streamName: s, region: eu-west-1, accessKey: AKID, secretKey: SECRET, overrideEndpoint: true, uriEndpointOverride: 'http://127.0.0.1:1'}
-aws-kinesis-sink: {stream: s, region: eu-west-1, accessKey: AKID, secretKey: SECRET, overrideEndpoint: true, uriEndpointOverride: 'http://127.0.0.1:1'}
-aws-lambda-sink: {function: f, region: eu-west-1, accessKey: AKID, secretKey: SECRET}
+aws-lambda-sink: {function: f, region: eu-west-1, accessKey: AKID, secretKey: SECRET, overrideEndpoint: true, uriEndpointOverride: 'http://127.0.0.1:1'}
 aws-redshift-sink: {serverName: 127.0.0.1, serverPort: 1, databaseName: d, username: shop, password: SECRET, query: 'INSERT INTO t VALUES (:@id)'}
-aws-sqs-sink: {queueNameOrArn: q, region: eu-west-1, accessKey: AKID, secretKey: SECRET, overrideEndpoint: true, uriEndpointOverride: 'http://127.0.0.1:1'}
-azure-blob-sink: {accountName: shop, containerName: records, accessKey: U0VDUkVU, error: has not answered}
 azure-eventhubs-sink: {namespaceName: shop, eventhubName: records, sharedAccessName: send, sharedAccessKey: U0VDUkVU, error: has not answered}
 couchbase-sink: {protocol: http, couchbaseHostname: 127.0.0.1, couchbasePort: 1, bucket: b, username: shop, password: SECRET, error: BUCKET_OPEN_IN_PROGRESS}
-fhir-sink: {serverUrl: 'http://127.0.0.1:1/fhir'}
-firebird-sink: {serverName: 127.0.0.1, serverPort: 1, databaseName: d, username: shop, password: SECRET, query: 'INSERT INTO t VALUES (:@id)'}
 google-pubsub-sink: {projectId: shop, destinationName: records, serviceAccountKey: GOOGLE_KEY, error: has not answered}
 ibm-mq-sink: {serverName: 127.0.0.1, serverPort: 1, queueManager: M, channel: C, destinationName: Q, username: shop, password: SECRET}
 infinispan-sink: {hosts: '127.0.0.1:1', cacheName: c, username: shop, password: SECRET}
@@ -25,4 +17,3 @@ slack-sink: {channel: c, webhookUrl: 'https://hooks.slack.com/services/none', er
 snowflake-sink: {instanceUrl: none.snowflakecomputing.com, databaseName: d, username: shop, password: SECRET, query: 'INSERT INTO t VALUES (:@id)',
                  error: communication error}
 telegram-sink: {authorizationToken: SECRET, chatId: '1'}
-trino-sink: {serverName: 127.0.0.1, serverPort: 1, username: shop, query: 'INSERT INTO c.s.t VALUES (:@id)'}

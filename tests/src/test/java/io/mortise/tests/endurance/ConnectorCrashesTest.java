@@ -8,8 +8,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -19,11 +21,16 @@ import java.util.stream.Stream;
 @Tag("deep")
 @Tag("no-rerun")
 class ConnectorCrashesTest {
-    /** Omits what is no server, and what {@link KameletExamplesTest} covers. */
-    static Stream<Server> servers() {
+    /**
+     * Omits what is no server, and what {@link KameletExamplesTest} and {@link ComparedRoutesTest}
+     * cover.
+     */
+    static Stream<Server> servers() throws IOException {
+        List<Server> compared = Route.compared().stream().map(Route::server).toList();
         return EnumSet.complementOf(
                         EnumSet.of(Server.NONE, Server.FILES, Server.ARTEMIS, Server.SFTP))
                 .stream()
+                .filter(it -> !compared.contains(it))
                 .filter(it -> it.name().matches(System.getProperty("mortise.servers", ".*")));
     }
 

@@ -23,8 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 import java.io.InputStream;
-import java.net.NetworkInterface;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
@@ -37,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Every Kamelet that has no real server installs, gets as far as connecting, and retries. Some
@@ -56,35 +55,7 @@ class KameletStartsTest {
     @Test
     void everyKameletTriesToConnect(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
             throws Exception {
-        List<String> command = new ArrayList<>(List.of("unshare", "--net", "--map-root-user"));
-        command.addAll(
-                List.of("sh", "-c", "PATH=$PATH:/usr/sbin ip link set lo up && exec \"$@\"", "sh"));
-        command.addAll(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx256m"));
-        command.addAll(
-                List.of(
-                        "-XX:TieredStopAtLevel=1",
-                        "-Duser.home=" + System.getProperty("user.home")));
-        System.getProperties().stringPropertyNames().stream()
-                .filter(it -> it.startsWith("mortise."))
-                .forEach(it -> command.add("-D" + it + "=" + System.getProperty(it)));
-        command.add(
-                "-Djava.util.logging.config.file="
-                        + System.getProperty("mortise.root")
-                        + "/.ci/test-logging.properties");
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(Isolated.class.getName(), directory.toString()));
-        Path output = directory.resolve("output");
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("NO_GCE_CHECK", "true");
-        builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
-        Process isolated = builder.redirectOutput(output.toFile()).start();
-        try {
-            int exitCode = isolated.waitFor();
-            assertThat(exitCode).as(Files.readString(output)).isZero();
-        } finally {
-            isolated.descendants().forEach(ProcessHandle::destroyForcibly);
-            isolated.destroyForcibly();
-        }
+        LoopbackNamespace.run(Isolated.class, directory);
     }
 
     /** The part that runs in the namespace. */
@@ -92,9 +63,7 @@ class KameletStartsTest {
         private Isolated() {}
 
         static void main(String[] arguments) throws Exception {
-            for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
-                assertThat(link.isLoopback() || !link.isUp()).as("%s is down", link).isTrue();
-            }
+            LoopbackNamespace.assertInside();
             Path directory = Path.of(arguments[0]);
             Map<String, Map<String, Object>> table;
             try (InputStream yaml = Isolated.class.getResourceAsStream("/kamelet-starts.yaml")) {
@@ -115,7 +84,7 @@ class KameletStartsTest {
                     broker.command("connector", "delete", type);
                 }
                 assertRejectsWhatIsNotJson(
-                        broker, directory, requireNonNull(table.get("trino-sink")));
+                        broker, directory, requireNonNull(table.get("sap-hana-sink")));
                 assertThat(String.join("", broker.logs()))
                         .doesNotContain("NoClassDefFoundError", "NoSuchMethodError");
                 Instant deadline = Instant.now().plus(PATIENCE);
@@ -129,7 +98,8 @@ class KameletStartsTest {
         /** Returns the types. An entry must be marked as tested if, and only if, it has routes. */
         private static List<String> installUntested(BrokerProcess broker) throws Exception {
             Set<String> routed =
-                    Route.crashOnly().stream()
+                    Stream.concat(Route.crashOnly().stream(), Route.compared().stream())
+                            .filter(it -> it.server() != Server.MOCK_LAMBDA)
                             .map(it -> it.settings().getOrDefault("type", ""))
                             .collect(Collectors.toSet());
             String jars = ConnectorArchive.catalogJars().toString();
@@ -241,13 +211,13 @@ class KameletStartsTest {
             produce(broker, "text", "not JSON");
             Map<String, Object> settings = new HashMap<>(given);
             settings.put("errors.tolerance", "all");
-            create(broker, directory, "trino-sink", "text", settings);
+            create(broker, directory, "sap-hana-sink", "text", settings);
             Instant deadline = Instant.now().plus(PATIENCE);
-            while (status(broker, "trino-sink").path("rejected").asInt() != 1) {
+            while (status(broker, "sap-hana-sink").path("rejected").asInt() != 1) {
                 assertThat(Instant.now()).as("the rejection").isBefore(deadline);
                 Thread.sleep(100);
             }
-            broker.command("connector", "delete", "trino-sink");
+            broker.command("connector", "delete", "sap-hana-sink");
         }
     }
 }

@@ -115,7 +115,7 @@ final class PackagedBroker implements AutoCloseable {
     /** Kills the broker, and starts it again. */
     void crash() throws IOException, InterruptedException {
         process.kill();
-        process.start();
+        process.start(Duration.ofMinutes(5)); // It verifies the jars of all installed entries.
     }
 
     int mqttPort() {

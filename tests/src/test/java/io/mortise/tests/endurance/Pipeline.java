@@ -4,6 +4,8 @@ package io.mortise.tests.endurance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.testing.OtherSystem;
@@ -90,19 +92,28 @@ final class Pipeline {
 
     /** Puts so many more records of 1 KB where the connector reads. */
     void feed(int count) throws Exception {
-        List<String> values =
-                IntStream.range(fed, fed + count)
-                        .mapToObj(
-                                it ->
-                                        "{\"id\": %d, \"text\": \"#%d#%s\"}"
-                                                .formatted(it, it, PADDING))
-                        .toList();
+        send(IntStream.range(fed, fed + count).mapToObj(this::numbered).toList());
+        fed += count;
+    }
+
+    /** Returns the values that were fed. */
+    List<String> fedValues() {
+        return IntStream.range(0, fed).mapToObj(this::numbered).toList();
+    }
+
+    private String numbered(int number) {
+        String format = route.values() == null ? null : route.values().numbered();
+        return requireNonNullElse(format, "{\"id\": %d, \"text\": \"%s\"}")
+                .formatted(number, "#" + number + "#" + PADDING);
+    }
+
+    /** Puts values where the connector reads, without counting them as fed. */
+    void send(List<String> values) throws Exception {
         if (route.isSink()) {
             broker.produce(topic, values);
         } else {
             system.write(name, values);
         }
-        fed += count;
     }
 
     /** Feeds records, and returns as soon as the connector has carried the first of them. */
@@ -150,20 +161,23 @@ final class Pipeline {
         }
     }
 
-    private List<Integer> arrived() throws Exception {
-        List<String> texts;
+    /** Returns what has arrived, including repeats. */
+    List<String> read() throws Exception {
         if (route.isProcessor()) {
-            texts = broker.consume(name + "_out");
-        } else {
-            texts = route.isSink() ? system.read(name) : broker.consume(topic);
+            return broker.consume(name + "_out");
         }
-        return texts.stream()
+        return route.isSink() ? system.read(name) : broker.consume(topic);
+    }
+
+    private List<Integer> arrived() throws Exception {
+        return read().stream()
                 .flatMap(it -> NUMBER.matcher(it).results())
                 .map(it -> Integer.valueOf(it.group(1)))
                 .toList();
     }
 
-    private void pause(Instant deadline, String complaint, long millis) throws Exception {
+    /** Waits a moment, unless the connector has failed or the deadline has passed. */
+    void pause(Instant deadline, String complaint, long millis) throws Exception {
         JsonNode status = status();
         String state = status.path("state").asText();
         if (state.equals("FAILED") || Instant.now().isAfter(deadline)) {

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param entry the entry of the catalogue that has the connector
  * @param settings NAME stands for the name of the connector and of its table, queue or folder in
  *     the server, and PORT for the server's port
+ * @param values what {@link ComparedRoutesTest} sends
  */
 record Route(
         String name,
@@ -43,7 +44,18 @@ record Route(
         @Nullable String topic,
         @Nullable String archive,
         @Nullable String entry,
-        Map<String, String> settings) {
+        Map<String, String> settings,
+        @Nullable Values values) {
+    /**
+     * The values of a route.
+     *
+     * @param numbered the format of a numbered value, given its number and its text
+     * @param json true if the server keeps the content of a JSON value, but not its spelling
+     * @param valid values that must arrive unchanged
+     * @param invalid values that must be rejected
+     */
+    record Values(
+            @Nullable String numbered, boolean json, List<String> valid, List<String> invalid) {}
 
     /** Those in whose names the regular expression of {@code mortise.routes} is found. */
     static List<Route> chosen(String otherwise) throws IOException {
@@ -72,6 +84,14 @@ record Route(
                 Path.of(
                         System.getProperty("mortise.root"),
                         "tests/src/test/resources/crash-routes.yaml"));
+    }
+
+    /** Returns the routes of {@link ComparedRoutesTest}, which the other methods omit. */
+    static List<Route> compared() throws IOException {
+        return read(
+                Path.of(
+                        System.getProperty("mortise.root"),
+                        "tests/src/test/resources/compared-routes.yaml"));
     }
 
     private static List<Route> read(Path file) throws IOException {

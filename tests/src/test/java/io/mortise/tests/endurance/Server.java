@@ -41,7 +41,14 @@ public enum Server {
     QUESTDB,
     CASSANDRA,
     VALKEY,
-    VICTORIA_METRICS;
+    VICTORIA_METRICS,
+    MOTO,
+    MOCK_LAMBDA,
+    AZURITE,
+    FIREBIRD,
+    ELASTICSEARCH,
+    HAPI_FHIR,
+    TRINO;
 
     private final List<Mode> modes;
 
@@ -81,6 +88,13 @@ public enum Server {
             case CASSANDRA -> new CassandraSystem(beside);
             case VALKEY -> new ValkeySystem(beside);
             case VICTORIA_METRICS -> new VictoriaMetricsSystem(beside);
+            case MOTO -> new MotoSystem(beside);
+            case MOCK_LAMBDA -> new MockLambda();
+            case AZURITE -> new AzuriteSystem(beside);
+            case FIREBIRD -> new FirebirdSystem(beside);
+            case ELASTICSEARCH -> new ElasticsearchSystem(beside);
+            case HAPI_FHIR -> new FhirSystem(beside);
+            case TRINO -> new TrinoSystem(beside);
         };
     }
 

@@ -153,8 +153,13 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** Starts it and waits until it says that it is ready. */
     public BrokerProcess start() throws IOException, InterruptedException {
+        return start(READY_TIMEOUT);
+    }
+
+    /** Like {@link #start()}, with another time limit. */
+    public BrokerProcess start(Duration timeout) throws IOException, InterruptedException {
         launch();
-        long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!ready()) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 process.destroyForcibly();

@@ -33,7 +33,7 @@ record Catalog(List<Entry> entries, Lock lock) {
      * @param system the external system that it reaches, for the list of systems in the manual
      * @param plugins the plugins that load its jars
      * @param types the connector types that it adds; a driver adds none
-     * @param verification "tested" against a real server, or "starts only"
+     * @param verification "tested" against a real server or an emulator, or "starts only"
      * @param artifacts the Maven coordinates from which its jars are resolved
      * @param exclusions the dependencies that are left out, as {@code GROUP:ARTIFACT}
      */

@@ -89,7 +89,7 @@ components:
             type: object
             required: [type, direction]
             properties: {type: {type: string}, direction: {type: string, enum: [source, sink]}}
-        verification: {type: string, enum: [tested, starts only], description: Whether it is tested against a real server}
+        verification: {type: string, enum: [tested, starts only], description: Whether it is tested against a real server or an emulator}
         sizeBytes: {type: integer, format: int64}
         state: {type: string, enum: [available, installed, outdated], description: An outdated entry was installed with the jars of another release}
     CatalogJar:

@@ -52,6 +52,9 @@ final class CamelRoute implements AutoCloseable {
                         : ROUTE.formatted("direct:records", "{to: '" + uri + "'}");
         Map<String, Object> all = new HashMap<>(beans);
         all.putAll(kamelet.textBeans(settings));
+        if (kamelet.review("endpoint").toString().contains("#bean:" + AzureBlobClient.BEAN)) {
+            run(() -> all.put(AzureBlobClient.BEAN, AzureBlobClient.create(plugin, settings)));
+        }
         run(() -> start(kamelet.type(), definition, route, all));
     }
 

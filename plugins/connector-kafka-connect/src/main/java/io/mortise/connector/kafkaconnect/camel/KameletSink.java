@@ -134,10 +134,15 @@ final class KameletSink extends KameletConnector implements SinkConnector {
                 return "the value is not UTF-8";
             }
             Object body = text == null ? value : text;
+            Map<String, Object> headers = new HashMap<>();
             try {
                 String jsonIf = kamelet.review("jsonIf").asText();
                 if (form.equals("row")) {
                     body = row(requireNonNull(text));
+                } else if (form.equals("item")) {
+                    headers.put(
+                            DynamoDbItems.HEADER,
+                            new DynamoDbItems(plugin).item(object(requireNonNull(text))));
                 } else if (!jsonIf.isEmpty() && context.settings().flag(jsonIf)) {
                     JSON.readValue(text, Object.class);
                 }
@@ -147,9 +152,11 @@ final class KameletSink extends KameletConnector implements SinkConnector {
                 return notARow.getMessage();
             }
             String idHeader = kamelet.review("idHeader").asText();
+            if (!idHeader.isEmpty()) {
+                headers.put(idHeader, id(record));
+            }
             try {
-                requireNonNull(route)
-                        .send(body, idHeader.isEmpty() ? Map.of() : Map.of(idHeader, id(record)));
+                requireNonNull(route).send(body, headers);
                 return null;
             } catch (RetriableException failed) {
                 String cause = requireNonNull(failed.getCause()).getClass().getSimpleName();
@@ -162,9 +169,7 @@ final class KameletSink extends KameletConnector implements SinkConnector {
 
         /** Parses a JSON object that has a scalar for each parameter of the query. */
         private Map<?, ?> row(String text) throws JsonProcessingException {
-            if (!(JSON.readValue(text, Object.class) instanceof Map<?, ?> row)) {
-                throw new IllegalArgumentException("the value is not a JSON object");
-            }
+            Map<?, ?> row = object(text);
             for (Matcher found = PARAMETER.matcher(context.settings().text("query"));
                     found.find(); ) {
                 String name = found.group(1);
@@ -172,6 +177,9 @@ final class KameletSink extends KameletConnector implements SinkConnector {
                 if (!row.containsKey(name) || member instanceof Map || member instanceof List) {
                     throw new IllegalArgumentException(
                             "the member " + name + " is missing, or is an object or array");
+                }
+                if (member instanceof String string) {
+                    requireUnicode(string);
                 }
             }
             Map<Object, Object> parameters = new HashMap<>(row);
@@ -201,6 +209,21 @@ final class KameletSink extends KameletConnector implements SinkConnector {
         public void close() {
             stop();
         }
+    }
+
+    private static Map<?, ?> object(String text) throws JsonProcessingException {
+        if (JSON.readValue(text, Object.class) instanceof Map<?, ?> object) {
+            return object;
+        }
+        throw new IllegalArgumentException("the value is not a JSON object");
+    }
+
+    /** Refuses half of a surrogate pair, which JSON can express, and a client would replace. */
+    static String requireUnicode(String text) {
+        if (!UTF_8.newEncoder().canEncode(text)) {
+            throw new IllegalArgumentException("a text has half of a surrogate pair");
+        }
+        return text;
     }
 
     private static boolean isAboutConnection(Throwable failure) {

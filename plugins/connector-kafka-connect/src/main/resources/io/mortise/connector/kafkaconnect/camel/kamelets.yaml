@@ -390,6 +390,7 @@ camel-questdb:
 camel-firebird:
   firebird-sink:
     kamelet: postgresql-sink
+    tested: true
     body: row
     settings: {serverName: *name, serverPort: *number, databaseName: *directory, username: *user, password: *secret, query: *sql}
     set:
@@ -420,6 +421,7 @@ camel-sap-hana:
 camel-trino:
   trino-sink:
     kamelet: postgresql-sink
+    tested: true
     body: row
     settings: {serverName: *name, serverPort: *number, username: *user, password: *optionalSecret, query: *sql}
     set:
@@ -435,39 +437,54 @@ camel-trino:
 
 camel-fhir:
   fhir-sink:
+    tested: true
     body: text
-    rejects: DataFormatException
+    rejects: DataFormatException|IllegalArgumentException|InvalidRequestException|UnprocessableEntityException
     settings: {serverUrl: 'https?://[\w.-]+(:\d+)?[\w./-]*', username: *optionalUser, password: *optionalSecret, accessToken: *optionalSecret}
     set:
       /definition/properties/apiName/default: create
       /definition/properties/methodName/default: resource
+      # The value is sent unchanged, because the client's model would drop unknown elements and the versions of references.
+      /template/from/steps/0: *parsed
+    endpoint: {inBody: resourceAsString}
 
 # Keys are required, because a client without them would use the credentials of the broker's machine.
 camel-aws-dynamodb:
   aws-dynamodb-sink:
     kamelet: aws-ddb-sink
-    body: text
+    tested: true
+    body: item
     settings: {table: *name, region: *name, accessKey: *name, secretKey: *base64,
                overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
     set:
-      # The Kamelet has a syntax that Camel 4.18 no longer reads.
-      /template/from/steps/1: {transformDataType: {toType: 'aws2-ddb:application-json'}}
+      /template/from/steps/1: *parsed
+    # Camel would try to create a missing table.
+    endpoint: {enabledInitialDescribeTable: false}
 
 camel-aws-eventbridge:
   aws-eventbridge-sink:
+    tested: true
     body: text
     settings: {eventbusNameOrArn: *destination, resourcesArn: *destination, eventSource: *name, detailType: *name,
                region: *name, accessKey: *name, secretKey: *base64,
                overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
+    set:
+      # EventBridge refuses an event with the status 200, which Camel takes for success.
+      /template/from/steps/4:
+        filter:
+          simple: '${header.CamelAwsEventbridgeFailedEntryCount} != 0'
+          steps: [throwException: {exceptionType: java.io.IOException, message: 'EventBridge refused the event: ${body}'}]
 
 camel-aws-firehose:
   aws-firehose-sink:
     kamelet: aws-kinesis-firehose-sink
+    tested: true
     settings: {streamName: *name, region: *name, accessKey: *name, secretKey: *base64,
                overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
 
 camel-aws-kinesis:
   aws-kinesis-sink:
+    tested: true
     idHeader: partition
     settings: {stream: *name, region: *name, accessKey: *name, secretKey: *base64,
                overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
@@ -475,20 +492,36 @@ camel-aws-kinesis:
 camel-aws-lambda:
   aws-lambda-sink:
     body: text
-    settings: {function: *name, region: *name, accessKey: *name, secretKey: *base64}
-    endpoint: {operation: invokeFunction}
+    settings: {function: *name, region: *name, accessKey: *name, secretKey: *base64,
+               overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
+    set:
+      /definition/properties/overrideEndpoint: {type: boolean, default: false, description: Connects to uriEndpointOverride.}
+      /definition/properties/uriEndpointOverride: {description: The URL of another endpoint than that of the region.}
+      # Lambda reports the failure of a function with the status 200, which Camel takes for success.
+      /template/from/steps/1:
+        filter:
+          simple: '${header.CamelAwsLambdaFunctionError} != null'
+          steps: [throwException: {exceptionType: java.io.IOException, message: 'The function failed: ${body}'}]
+    endpoint: {operation: invokeFunction, overrideEndpoint: '{{overrideEndpoint}}', uriEndpointOverride: '{{?uriEndpointOverride}}'}
 
 camel-aws-sqs:
   aws-sqs-sink:
+    tested: true
     body: text
     settings: {queueNameOrArn: *destination, region: *name, accessKey: *name, secretKey: *base64,
                overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}
+    # A FIFO queue needs a group. Deduplication by content would drop equal values.
+    endpoint: {messageGroupIdStrategy: useConstant, messageDeduplicationIdStrategy: useExchangeId}
 
 camel-azure-blob:
   azure-blob-sink:
     kamelet: azure-storage-blob-sink
+    tested: true
     idHeader: file
-    settings: {accountName: '\w+', containerName: *name, accessKey: *base64}
+    settings: {accountName: '\w+', containerName: *name, accessKey: *base64, endpoint: '(https?://[\w.-]+(:\d+)?(/\w+)?)?'}
+    set:
+      /definition/properties/endpoint: {description: 'The URL of the account, if that is not https://ACCOUNT.blob.core.windows.net.'}
+    endpoint: {serviceClient: '#bean:azureBlobClient'}
 
 camel-azure-eventhubs:
   azure-eventhubs-sink:

@@ -51,6 +51,7 @@ import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -213,6 +214,65 @@ class CheckedTopicsTest {
         }
         assertThat(stored(payloads)).hasSize(2);
         assertThat(stored(ids)).hasSize(3);
+    }
+
+    @Test
+    void aHeaderCannotSupplyAPartOfTheValue() throws Exception {
+        int proto =
+                registry.register(
+                        "spot",
+                        "syntax = 'proto3'; message S { int32 x = 1; }",
+                        "'schemaType': 'PROTOBUF'");
+        String orders = createTopic("split-avro", "order", "payload");
+        String spots = createTopic("split-proto", "spot", "payload");
+        try (var producer = producer("none")) {
+            send(producer, withHeader(spots, withId(proto, 0), 8, 5));
+
+            for (var record :
+                    List.of(
+                            withHeader(orders, withId(avroId, 2), 'x'),
+                            withHeader(orders, new byte[] {0}, 0, 0, 0, avroId, 2, 'x'),
+                            withHeader(spots, withId(proto, 0, 8), 5),
+                            withHeader(spots, withId(proto), 0, 8, 5))) {
+                assertThatThrownBy(() -> send(producer, record))
+                        .hasMessageContaining("does not fit");
+            }
+        }
+        assertThat(stored(orders)).isEmpty();
+        assertThat(stored(spots)).hasSize(1);
+    }
+
+    private static ProducerRecord<byte[], byte[]> withHeader(
+            String topic, byte[] header, int... value) {
+        var record =
+                new ProducerRecord<byte[], byte[]>(
+                        topic, Arrays.copyOfRange(withId(0, value), 5, 5 + value.length));
+        record.headers().add("__value_schema_id", header);
+        return record;
+    }
+
+    @Test
+    void theValuesOfABatchShareALimitOfWork() throws Exception {
+        String schema = "{'type': 'record', 'name': 'R0', 'fields': []}";
+        for (int i = 1; i < 16; i++) {
+            schema =
+                    "{'type': 'record', 'name': 'R%d', 'fields': [{'name': 'a', 'type': %s}, {'name': 'b', 'type': 'R%d'}]}"
+                            .formatted(i, schema, i - 1);
+        }
+        byte[] empty = withId(registry.register("doubling", schema, ""));
+        String topic = createTopic("doubling", "doubling", "payload");
+        try (var producer = producer("none")) {
+            send(producer, new ProducerRecord<>(topic, empty));
+
+            var first = producer.send(new ProducerRecord<>(topic, empty));
+            for (int i = 0; i < 200; i++) {
+                var _ = producer.send(new ProducerRecord<>(topic, empty));
+            }
+            producer.flush();
+
+            assertThatThrownBy(first::get).hasMessageContaining("batch");
+        }
+        assertThat(stored(topic)).hasSize(1);
     }
 
     @Test

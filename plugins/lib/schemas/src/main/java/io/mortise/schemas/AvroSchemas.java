@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.schemas;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema;
 
@@ -17,6 +19,14 @@ public final class AvroSchemas {
 
     public static Schema parse(Schema.Parser parser, String text) {
         try {
+            if (text.stripLeading().startsWith("\"")) {
+                // The library reports an unknown type by its name only within another schema.
+                return parser.parse(
+                                "{\"type\": \"array\", \"items\": "
+                                        + FormatJson.read(text.getBytes(UTF_8))
+                                        + "}")
+                        .getElementType();
+            }
             return parser.parse(text);
         } catch (AvroRuntimeException e) {
             throw new IllegalArgumentException(

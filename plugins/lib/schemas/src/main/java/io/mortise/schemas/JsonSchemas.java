@@ -5,6 +5,7 @@ package io.mortise.schemas;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaException;
+import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
@@ -24,6 +25,14 @@ import java.util.stream.Stream;
 
 /** Compiles JSON schemas. */
 public final class JsonSchemas {
+    /**
+     * The JDK's engine. It needs quadratic time to compile a pattern that begins with a long
+     * literal, so each gets a first alternative that never matches.
+     */
+    private static final RegularExpressionFactory JDK_PATTERNS =
+            regex ->
+                    JDKRegularExpressionFactory.getInstance().getRegularExpression("(?!)|" + regex);
+
     /** The library's own dialects would log and remember each unknown keyword. */
     private static final List<Dialect> DIALECTS =
             Stream.of(
@@ -37,10 +46,29 @@ public final class JsonSchemas {
                                     Dialect.builder(it)
                                             .unknownKeywordFactory(
                                                     (name, _) -> new AnnotationKeyword(name))
+                                            .keyword(new UniqueItems())
+                                            .formats(StringFormats::correct)
                                             .build())
                     .toList();
 
+    /** Has the meta-schemas that the library ships. */
+    private static final SchemaRegistry META =
+            SchemaRegistry.withDefaultDialect(
+                    SpecificationVersion.DRAFT_7,
+                    it ->
+                            it.dialectRegistry(new DefaultDialectRegistry(DIALECTS))
+                                    .schemaRegistryConfig(configWith(JDK_PATTERNS)));
+
     private JsonSchemas() {}
+
+    /** Returns the schema that all schemas of a draft must fit. */
+    public static Schema metaSchema(SpecificationVersion draft) {
+        return META.getSchema(SchemaLocation.of(draft.getDialectId()));
+    }
+
+    private static SchemaRegistryConfig configWith(RegularExpressionFactory patterns) {
+        return SchemaRegistryConfig.builder().regularExpressionFactory(patterns).build();
+    }
 
     /**
      * Compiles a schema that refers only to the given ones: nothing is fetched.
@@ -50,7 +78,7 @@ public final class JsonSchemas {
      */
     public static Schema compile(
             JsonNode schema, Map<String, String> references, SpecificationVersion dialect) {
-        return compile(schema, references, dialect, JDKRegularExpressionFactory.getInstance());
+        return compile(schema, references, dialect, JDK_PATTERNS);
     }
 
     /** Like the other overload, with the given engine for patterns. */
@@ -59,7 +87,7 @@ public final class JsonSchemas {
             Map<String, String> references,
             SpecificationVersion dialect,
             RegularExpressionFactory patterns) {
-        var config = SchemaRegistryConfig.builder().regularExpressionFactory(patterns).build();
+        SchemaRegistryConfig config = configWith(patterns);
         try {
             Schema compiled =
                     SchemaRegistry.withDefaultDialect(

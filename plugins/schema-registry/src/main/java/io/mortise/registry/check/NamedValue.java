@@ -4,6 +4,8 @@ package io.mortise.registry.check;
 
 import io.mortise.registry.store.Catalog;
 import io.mortise.registry.store.StoredSchema;
+import io.mortise.registry.type.SchemaType;
+import io.mortise.schemas.protobuf.MessageIndexes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +19,11 @@ import java.util.UUID;
  * of a Protobuf message.
  *
  * @param ids the id, or those that have the GUID
- * @param body what follows the id or GUID
+ * @param rest what follows the id or GUID in the header or value that has it
+ * @param value the whole value if a header names the schema, and otherwise null
  */
-public record NamedValue(Set<Integer> ids, @Nullable String guid, ByteBuffer body) {
+public record NamedValue(
+        Set<Integer> ids, @Nullable String guid, ByteBuffer rest, @Nullable ByteBuffer value) {
     private static final byte BY_ID = 0;
     private static final byte BY_GUID = 1;
     private static final int ID_BYTES = 1 + Integer.BYTES;
@@ -28,18 +32,14 @@ public record NamedValue(Set<Integer> ids, @Nullable String guid, ByteBuffer bod
     /** Returns null if the value names no schema. */
     public static @Nullable NamedValue of(
             Catalog catalog, ByteBuffer value, byte @Nullable [] header) {
-        ByteBuffer in =
-                header == null || header.length == 0
-                        ? value.slice()
-                        : ByteBuffer.allocate(header.length + value.remaining())
-                                .put(header)
-                                .put(value.slice())
-                                .flip();
+        boolean inHeader = header != null && header.length > 0;
+        ByteBuffer in = header != null && inHeader ? ByteBuffer.wrap(header) : value.slice();
+        ByteBuffer separate = inHeader ? value : null;
         if (in.remaining() >= ID_BYTES && in.get(0) == BY_ID) {
-            return new NamedValue(Set.of(in.position(1).getInt()), null, in);
+            return new NamedValue(Set.of(in.position(1).getInt()), null, in, separate);
         } else if (in.remaining() >= GUID_BYTES && in.get(0) == BY_GUID) {
             String guid = new UUID(in.position(1).getLong(), in.getLong()).toString();
-            return new NamedValue(catalog.idsOf(guid), guid, in);
+            return new NamedValue(catalog.idsOf(guid), guid, in, separate);
         }
         return null;
     }
@@ -58,7 +58,29 @@ public record NamedValue(Set<Integer> ids, @Nullable String guid, ByteBuffer bod
         return null;
     }
 
-    String name() {
+    /**
+     * Returns the encoded value, after the indexes of a Protobuf message.
+     *
+     * @throws IllegalArgumentException if the header has more or less than its part. Deserializers
+     *     would then read other bytes than those that are returned
+     */
+    ByteBuffer body(SchemaType type) {
+        if (value == null) {
+            return rest.slice();
+        } else if (type == SchemaType.PROTOBUF ? !MessageIndexes.fill(rest) : rest.hasRemaining()) {
+            throw new IllegalArgumentException(
+                    "the header that names its schema is not valid for " + type);
+        }
+        return rest.hasRemaining()
+                ? ByteBuffer.allocate(rest.remaining() + value.remaining())
+                        .put(rest.slice())
+                        .put(value.slice())
+                        .flip()
+                : value.slice();
+    }
+
+    /** Describes the id or GUID for a message. */
+    public String name() {
         return guid == null ? "the id " + ids.iterator().next() : "the GUID " + guid;
     }
 }

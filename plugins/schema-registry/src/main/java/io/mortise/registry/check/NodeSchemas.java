@@ -80,7 +80,7 @@ public final class NodeSchemas implements SchemaProvider.Schemas {
         if (schema == null && subject == null) {
             throw new IllegalArgumentException("the registry has no schema with " + named.name());
         }
-        return schema == null ? null : readers.toJson(catalog, schema, named.body());
+        return schema == null ? null : readers.toJson(catalog, schema, named.body(schema.type()));
     }
 
     private void tolerate(Topic topic, Refusal mismatch) {

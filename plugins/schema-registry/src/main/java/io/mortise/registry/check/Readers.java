@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -48,11 +49,11 @@ final class Readers {
         this.clock = clock;
     }
 
-    void check(Catalog catalog, StoredSchema schema, ByteBuffer value) {
+    void check(Catalog catalog, StoredSchema schema, ByteBuffer value, LongConsumer steps) {
         read(
                 value,
                 () -> {
-                    of(catalog, schema).check(value);
+                    of(catalog, schema).check(value, steps);
                     return true;
                 });
     }
@@ -85,11 +86,13 @@ final class Readers {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private ValueReader of(Catalog catalog, StoredSchema schema) {
         var key = new Key(catalog, schema.id());
         Compiled known = cache.get(key);
-        // An import can give the id of a deleted schema to another one.
-        if (known != null && known.schema().equals(schema)) {
+        // An import can give the id of a deleted schema to another one, or to an equal one whose
+        // references are other schemas.
+        if (known != null && known.schema() == schema) {
             return known.reader();
         }
         RegisteredSchema source = new Schemas(catalog).source(schema);
@@ -120,7 +123,7 @@ final class Readers {
         }
 
         @Override
-        public void check(ByteBuffer value) {
+        public void check(ByteBuffer value, LongConsumer steps) {
             toJson(value);
         }
     }

@@ -6,6 +6,7 @@ import io.mortise.registry.store.Catalog;
 import io.mortise.registry.store.StoredSchema;
 import io.mortise.registry.store.Version;
 import io.mortise.registry.type.SchemaType;
+import io.mortise.registry.type.ValueReader;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.ValueCheck;
@@ -17,12 +18,19 @@ import java.util.NoSuchElementException;
 
 /** Checks values against one subject. Not thread-safe. */
 final class SubjectCheck implements ValueCheck {
+    /**
+     * Each value may take many steps whatever its size, and a batch can have thousands of values.
+     */
+    private static final long STEPS_PER_BATCH = 5_000_000;
+
     private final Catalog catalog;
     private final String subject;
     private final @Nullable Readers readers;
 
     /** If only ids are checked, the last one that was accepted. Otherwise 0. */
     private int acceptedId;
+
+    private long stepsLeft = STEPS_PER_BATCH;
 
     /**
      * Creates a check.
@@ -64,7 +72,7 @@ final class SubjectCheck implements ValueCheck {
             if (readers == null) {
                 throw new IllegalArgumentException("it has no schema id");
             }
-            readers.check(catalog, latestForJson(), value);
+            check(readers, latestForJson(), value);
             return;
         }
         StoredSchema schema = named.schemaIn(catalog, subject);
@@ -73,8 +81,18 @@ final class SubjectCheck implements ValueCheck {
         } else if (readers == null) {
             acceptedId = schema.id();
         } else {
-            readers.check(catalog, schema, named.body());
+            check(readers, schema, named.body(schema.type()));
         }
+    }
+
+    private void check(Readers with, StoredSchema schema, ByteBuffer value) {
+        if (stepsLeft < 0) {
+            throw new IllegalArgumentException(
+                    "the check of its batch takes too long. Simplify the schema, send smaller"
+                            + " batches, or set value.schema.check to id");
+        }
+        stepsLeft += (long) ValueReader.STEPS_PER_BYTE * value.remaining();
+        with.check(catalog, schema, value, steps -> stepsLeft -= steps);
     }
 
     private StoredSchema latestForJson() {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** An Avro schema. Its compatibility is that of Avro's rules for resolving schemas. */
@@ -53,8 +54,13 @@ record AvroSchema(String text, Schema schema) implements ParsedSchema {
             }
 
             @Override
-            public void check(ByteBuffer value) {
-                new AvroDecoder(value).check(schema);
+            public void check(ByteBuffer value, LongConsumer steps) {
+                var decoder = new AvroDecoder(value);
+                try {
+                    decoder.check(schema);
+                } finally {
+                    steps.accept(decoder.valuesRead());
+                }
             }
         };
     }

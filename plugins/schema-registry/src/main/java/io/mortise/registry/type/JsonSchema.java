@@ -3,8 +3,6 @@
 package io.mortise.registry.type;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 
 import io.mortise.schemas.JsonSchemas;
@@ -20,14 +18,10 @@ import java.util.function.LongSupplier;
  * @param references the texts of the schemas that it refers to, by name
  */
 record JsonSchema(JsonNode root, Map<String, String> references) implements ParsedSchema {
-    /** Has the meta-schemas that the library ships. */
-    private static final SchemaRegistry META =
-            SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7);
-
     static JsonSchema parse(RegisteredSchema source) {
         JsonNode root = Json.read(source.text());
         SpecificationVersion draft = Subschema.draftOf(root);
-        var faults = META.getSchema(SchemaLocation.of(draft.getDialectId())).validate(root);
+        var faults = JsonSchemas.metaSchema(draft).validate(root);
         if (!faults.isEmpty()) {
             throw new IllegalArgumentException(
                     "it is not a valid JSON Schema: " + faults.getFirst());

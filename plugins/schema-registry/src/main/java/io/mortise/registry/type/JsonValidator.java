@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
@@ -30,8 +31,6 @@ final class JsonValidator implements ValueReader {
     /** A step is the evaluation of one keyword. */
     private static final int MIN_STEPS = 100_000;
 
-    private static final int STEPS_PER_BYTE = 16;
-
     /** The product of a pattern's size and a text's length that counts as one step. */
     private static final int PATTERN_WORK_PER_STEP = 16;
 
@@ -39,6 +38,7 @@ final class JsonValidator implements ValueReader {
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int STEPS_PER_CLOCK_READING = 64;
+    private static final int CHARACTERS_PER_CHARGE = 16;
 
     /** Arithmetic on numbers with far larger exponents takes minutes. */
     private static final int MAX_SCALE = 1_000;
@@ -83,9 +83,36 @@ final class JsonValidator implements ValueReader {
                     e);
         }
         return text -> {
-            RUN.get().charge((long) size * text.length() / PATTERN_WORK_PER_STEP);
-            return pattern.matcher(text).find();
+            Run run = RUN.get();
+            run.charge((long) size * text.length() / PATTERN_WORK_PER_STEP);
+            return pattern.matcher(new TimedText(text, run)).find();
         };
+    }
+
+    /** Ends a match at the deadline of its validation. */
+    private record TimedText(String text, Run run) implements CharSequence {
+        @Override
+        public char charAt(int index) {
+            if (index % CHARACTERS_PER_CHARGE == CHARACTERS_PER_CHARGE - 1) {
+                run.charge(0);
+            }
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.subSequence(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
     }
 
     private static void requireModerateNumbers(JsonNode node) {
@@ -103,14 +130,20 @@ final class JsonValidator implements ValueReader {
     }
 
     @Override
-    public void check(ByteBuffer bytes) {
+    public void check(ByteBuffer bytes, LongConsumer steps) {
         byte[] json = toJson(bytes);
         JsonNode value = FormatJson.read(json);
         requireModerateNumbers(value);
-        var run = new Run(MIN_STEPS + (long) STEPS_PER_BYTE * json.length);
-        List<Error> faults =
-                ScopedValue.where(RUN, run)
-                        .call(() -> schema.validate(run, value, OutputFormat.DEFAULT));
+        long maxSteps = MIN_STEPS + (long) STEPS_PER_BYTE * json.length;
+        var run = new Run(maxSteps);
+        List<Error> faults;
+        try {
+            faults =
+                    ScopedValue.where(RUN, run)
+                            .call(() -> schema.validate(run, value, OutputFormat.DEFAULT));
+        } finally {
+            steps.accept(maxSteps - run.stepsLeft);
+        }
         run.charge(0); // The library's format checks swallow exceptions.
         if (!faults.isEmpty()) {
             Error fault = faults.getFirst();

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -117,8 +118,8 @@ public record ProtobufSchema(String text, FileDescriptor file) implements Parsed
             }
 
             @Override
-            public void check(ByteBuffer value) {
-                decode(value);
+            public void check(ByteBuffer value, LongConsumer steps) {
+                decode(value); // The work is proportional to the bytes.
             }
         };
     }

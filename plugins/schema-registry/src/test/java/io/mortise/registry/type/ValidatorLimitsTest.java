@@ -4,6 +4,7 @@ package io.mortise.registry.type;
 
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,9 +12,15 @@ import io.mortise.schemas.RegisteredSchema;
 
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -24,7 +31,7 @@ class ValidatorLimitsTest {
     private static void validate(SchemaType type, String schema, String value) {
         type.parse(new RegisteredSchema(schema.replace('\'', '"'), Map.of()))
                 .reader(() -> 0)
-                .check(ByteBuffer.wrap(value.replace('\'', '"').getBytes(UTF_8)));
+                .check(ByteBuffer.wrap(value.replace('\'', '"').getBytes(UTF_8)), _ -> {});
     }
 
     private static AbstractThrowableAssert<?, ?> refusal(String schema, String value) {
@@ -39,6 +46,103 @@ class ValidatorLimitsTest {
         refusal("{'pattern': '((a{1000}){1000}){1000}'}", "'a'").hasMessageContaining("elements");
         refusal("{'pattern': '^(?=a)'}", "'a'").hasMessageContaining("lookaround");
         validate(SchemaType.JSON, "{'pattern': '^[\\\\u00e0-\\\\u00ff]\\\\d{2}$'}", "'é12'");
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = SEPARATE_THREAD)
+    void aLongLiteralPatternIsCompiledQuickly() {
+        refusal("{'pattern': '" + "a".repeat(900_000) + "'}", "'a'")
+                .hasMessageContaining("elements");
+        refusal("{'pattern': '*'}", "'a'").hasMessageContaining("not a valid JSON Schema");
+    }
+
+    @Test
+    void oneMatchEndsAtTheDeadline() {
+        var seconds = new AtomicLong();
+        ValueReader reader =
+                SchemaType.JSON
+                        .parse(new RegisteredSchema("{\"pattern\": \"(a?){20}b\"}", Map.of()))
+                        .reader(() -> TimeUnit.SECONDS.toNanos(seconds.incrementAndGet()));
+        var value = ByteBuffer.wrap(("\"" + "a".repeat(100_000) + "b\"").getBytes(UTF_8));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> reader.check(value, _ -> {}))
+                .withMessageContaining("takes too long");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"style", "utc-millisec"})
+    @Timeout(value = 30, threadMode = SEPARATE_THREAD)
+    void formatsThatBacktrackAreIgnored(String format) {
+        for (String part : List.of(" ", "1")) {
+            validate(
+                    SchemaType.JSON,
+                    "{'format': '" + format + "'}",
+                    "'" + part.repeat(1_000_000) + "!'");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http://json-schema.org/draft-07/schema#",
+                "https://json-schema.org/draft/2020-12/schema"
+            })
+    void uniqueItemsComparesTheValuesOfArrays(String draft) {
+        String schema = "{'$schema': '" + draft + "', 'uniqueItems': true}";
+        validate(SchemaType.JSON, schema, "{'a': 1, 'b': 1}");
+        validate(
+                SchemaType.JSON,
+                schema,
+                "[1, '1', [1], [1, 1], [11], {'1': 1}, true, 'true', null, 10, 1.5]");
+        for (String value :
+                List.of(
+                        "[1, 1.0]",
+                        "[100, 1e2]",
+                        "[0, -0.0]",
+                        "[{'a': 1, 'b': [2]}, {'b': [2.0], 'a': 1}]")) {
+            refusal(schema, value).hasMessageContaining("unique items");
+        }
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = SEPARATE_THREAD)
+    void uniqueItemsWithEqualHashCodesAreComparedQuickly() {
+        String items =
+                IntStream.range(1 << 16, 1 << 17)
+                        .mapToObj(
+                                i ->
+                                        Integer.toBinaryString(i)
+                                                .replace("0", "Aa")
+                                                .replace("1", "BB"))
+                        .collect(Collectors.joining("', '", "['", "']"));
+        validate(SchemaType.JSON, "{'uniqueItems': true}", items);
+    }
+
+    @Test
+    void longPointersAndTemplatesAreValid() {
+        String part = "a".repeat(100_000);
+        validate(SchemaType.JSON, "{'format': 'json-pointer'}", "'/#~0/" + part + "'");
+        validate(SchemaType.JSON, "{'format': 'relative-json-pointer'}", "'1/" + part + "'");
+        validate(SchemaType.JSON, "{'format': 'uri-template'}", "'%20" + part + "{?a.b:3,c*}'");
+        refusal("{'format': 'json-pointer'}", "'/~2'");
+        refusal("{'format': 'relative-json-pointer'}", "'01/a'");
+        refusal("{'format': 'uri-template'}", "'/{a'");
+    }
+
+    @Test
+    void anUnknownAvroTypeIsNamed() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> validate(SchemaType.AVRO, "'strng'", ""))
+                .withMessageContaining("strng");
+    }
+
+    @Test
+    void anAvroBooleanIsZeroOrOne() {
+        validate(SchemaType.AVRO, "'boolean'", "\1");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> validate(SchemaType.AVRO, "'boolean'", "\2"))
+                .withMessageContaining("neither 0 nor 1");
     }
 
     @Test

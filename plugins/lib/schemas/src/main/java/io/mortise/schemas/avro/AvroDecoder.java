@@ -38,7 +38,9 @@ public final class AvroDecoder {
     private long itemsLeft;
 
     /** Limits the values that occupy no bytes, of which nested records can have billions. */
-    private long valuesLeft;
+    private long maxValues;
+
+    private long valuesRead;
 
     private boolean keeps = true;
 
@@ -46,7 +48,7 @@ public final class AvroDecoder {
     private final Deque<Object> path = new ArrayDeque<>();
 
     public AvroDecoder(ByteBuffer in) {
-        this.valuesLeft = (long) VALUES_PER_BYTE * in.remaining() + MAX_EMPTY_VALUES;
+        this.maxValues = (long) VALUES_PER_BYTE * in.remaining() + MAX_EMPTY_VALUES;
         this.in = in.order(ByteOrder.LITTLE_ENDIAN);
         this.itemsLeft = (long) in.remaining() + MAX_EMPTY_ITEMS;
     }
@@ -86,9 +88,13 @@ public final class AvroDecoder {
     }
 
     /** Lowers the number of values, with those in records, arrays and maps, that may be decoded. */
-    public AvroDecoder limitedTo(int maxValues) {
-        valuesLeft = Math.min(valuesLeft, maxValues);
+    public AvroDecoder limitedTo(int values) {
+        maxValues = Math.min(maxValues, values);
         return this;
+    }
+
+    public long valuesRead() {
+        return valuesRead;
     }
 
     private JsonNode read(Object name, Schema schema) {
@@ -99,7 +105,7 @@ public final class AvroDecoder {
     }
 
     private JsonNode read(Schema schema) {
-        if (--valuesLeft < 0) {
+        if (++valuesRead > maxValues) {
             throw new IllegalArgumentException("it has too many values");
         }
         if (++depth > DEEPEST) {
@@ -108,7 +114,7 @@ public final class AvroDecoder {
         JsonNode value =
                 switch (schema.getType()) {
                     case NULL -> FormatJson.NODES.nullNode();
-                    case BOOLEAN -> FormatJson.NODES.booleanNode(bytes(1)[0] != 0);
+                    case BOOLEAN -> FormatJson.NODES.booleanNode(flag());
                     case INT -> LogicalTypes.fromNumber(schema, small());
                     case LONG -> LogicalTypes.fromNumber(schema, number());
                     case FLOAT -> decimal(need(Float.BYTES).getFloat());
@@ -214,6 +220,15 @@ public final class AvroDecoder {
             }
         }
         throw new IllegalArgumentException("a number has more than 64 bits");
+    }
+
+    /** Libraries disagree on the meaning of other bytes. */
+    private boolean flag() {
+        byte flag = need(1).get();
+        if (flag != 0 && flag != 1) {
+            throw new IllegalArgumentException("a boolean is neither 0 nor 1");
+        }
+        return flag == 1;
     }
 
     private long small() {

@@ -55,6 +55,19 @@ public final class MessageIndexes {
         }
     }
 
+    /** Returns true if the remaining bytes are one list of indexes. Consumes nothing. */
+    public static boolean fill(ByteBuffer in) {
+        CodedInputStream numbers = CodedInputStream.newInstance(in.slice());
+        try {
+            for (int count = numbers.readSInt32(); count > 0; count--) {
+                numbers.readSInt32();
+            }
+            return numbers.isAtEnd();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /** Consumes the indexes from the buffer, and returns the type that they identify. */
     public static Descriptor read(FileDescriptor file, ByteBuffer in) {
         CodedInputStream numbers = CodedInputStream.newInstance(in.slice());

@@ -14,6 +14,7 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.ConfigKey;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.protocol.SchemaSubjects;
 import io.mortise.spi.protocol.TopicNaming;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -121,6 +122,7 @@ public final class TopicRoutes {
     private Object create(AdminCall call) {
         AdminCall.Body body = call.body("name", "partitions", "configs");
         call.require(Operation.CREATE, ResourceType.TOPIC, body.text("name"));
+        requireSubject(call, body.text("name"), Map.of(), body.values("configs"));
         TopicSpec spec =
                 new TopicSpec(
                         call.tenant(),
@@ -143,12 +145,27 @@ public final class TopicRoutes {
             call.require(Operation.ALTER, ResourceType.TOPIC, name);
         }
         BrokerTopic topic = clients(topic(call));
+        if (body.has("configs")) {
+            requireSubject(call, name, topic.configs(), body.map("configs"));
+        }
         Loss loss = body.has("configs") ? configure(topic, body.map("configs"), guard) : Loss.NONE;
         if (body.has("partitions") && !guard.isPreview()) {
             int total = body.integer("partitions", -1);
             topics.addPartitions(topic.id(), total).toCompletableFuture().join();
         }
         return guard.answer(details(call, topic), loss);
+    }
+
+    /** Refuses configs that name a subject which the caller may not read. */
+    static void requireSubject(
+            AdminCall call,
+            String topic,
+            Map<String, String> before,
+            Map<String, ? extends @Nullable String> changes) {
+        String revealed = SchemaSubjects.revealedBy(topic, before, changes);
+        if (revealed != null) {
+            call.require(Operation.DESCRIBE, ResourceType.TOPIC, revealed);
+        }
     }
 
     private Loss configure(BrokerTopic topic, Map<String, @Nullable String> changes, Guard guard) {

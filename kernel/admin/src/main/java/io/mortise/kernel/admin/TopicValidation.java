@@ -54,6 +54,11 @@ final class TopicValidation implements AdminHandler {
                                                         BrokerTopics.normalized(
                                                                 Map.of(key, value)))));
         result.put("configs", configs);
+        result.check(
+                "configs",
+                () ->
+                        TopicRoutes.requireSubject(
+                                call, name, topic == null ? Map.of() : topic.configs(), configs));
         boolean configsAreValid = result.isValid();
         int partitions = body.integer("partitions", -1);
         if (topic == null || topic.internal()) {

@@ -5,6 +5,7 @@ package io.mortise.registry.store;
 
 import static io.mortise.registry.store.RegistryException.INVALID_SUBJECT;
 
+import io.mortise.spi.protocol.SchemaSubjects;
 import io.mortise.spi.security.ResourceType;
 
 /** The rules for the names of subjects. */
@@ -47,12 +48,6 @@ public final class SubjectName {
 
     /** Returns the name of the resource whose rules apply to a subject. */
     public static String resourceOf(String subject) {
-        if (subject.equals(Catalog.GLOBAL)) {
-            return "kafka-cluster";
-        }
-        int dash = subject.lastIndexOf('-');
-        return dash > 0 && (subject.endsWith("-value") || subject.endsWith("-key"))
-                ? subject.substring(0, dash)
-                : subject;
+        return subject.equals(Catalog.GLOBAL) ? "kafka-cluster" : SchemaSubjects.topicOf(subject);
     }
 }

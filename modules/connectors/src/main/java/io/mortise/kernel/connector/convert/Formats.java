@@ -101,6 +101,11 @@ public final class Formats {
                 .map(setting -> nameIn(settings.getOrDefault(setting, "")));
     }
 
+    /** Returns true if a connector's settings decode with the schemas of any subject. */
+    public static boolean usesAllSubjects(Map<String, String> settings) {
+        return namedBy(settings).anyMatch(RegistryFormat.NAME::equals);
+    }
+
     /** Normalizes a configured format name to lower case without surrounding whitespace. */
     static String nameIn(String setting) {
         return setting.strip().toLowerCase(Locale.ROOT);

@@ -5,17 +5,20 @@ package io.mortise.kernel.connector.service;
 import io.mortise.kernel.admin.CallerRights;
 import io.mortise.kernel.connector.ConnectorCatalog;
 import io.mortise.kernel.connector.ConnectorRuntime;
+import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.security.Denials;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.protocol.SchemaSubjects;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -65,6 +68,7 @@ record RequiredRights(
                                 + " cluster");
             }
         }
+        topics.addAll(onSubjects(connector.settings()));
         topics.addAll(named(catalog.tables(connector), Operation.READ));
         topics.addAll(named(catalog.outputs(connector), Operation.WRITE));
         String letters = ConnectorRuntime.deadLetterTopic(connector);
@@ -72,6 +76,18 @@ record RequiredRights(
             topics.add(new OnTopic(Operation.WRITE, letters, false));
         }
         return new RequiredRights(connector.tenant(), topics, groups, administration);
+    }
+
+    /**
+     * A decoded record reveals its schema. The format {@code registry} decodes with any subject,
+     * and the configs for new topics, as in Kafka Connect's {@code topic.creation.*}, can name one.
+     */
+    private static List<OnTopic> onSubjects(Map<String, String> settings) {
+        boolean usesAny =
+                Formats.usesAllSubjects(settings)
+                        || settings.keySet().stream()
+                                .anyMatch(it -> it.endsWith(SchemaSubjects.CONFIG));
+        return usesAny ? List.of(new OnTopic(Operation.DESCRIBE, "", true)) : List.of();
     }
 
     /** Returns the right to read what the list of a link's topics selects. */

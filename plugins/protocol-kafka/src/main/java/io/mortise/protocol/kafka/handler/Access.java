@@ -6,6 +6,7 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.SchemaSubjects;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
@@ -59,6 +60,19 @@ final class Access {
 
     static boolean topic(Identity client, Operation operation, String name) {
         return check(client, operation, ResourceType.TOPIC, name);
+    }
+
+    /** Returns why a client may not name a subject in a topic's configs, or null. */
+    static @Nullable String subjectDenial(
+            Identity client,
+            String topic,
+            Map<String, String> before,
+            Map<String, ? extends @Nullable String> changes) {
+        String revealed = SchemaSubjects.revealedBy(topic, before, changes);
+        return revealed == null || topic(client, Operation.DESCRIBE, revealed)
+                ? null
+                : "%s needs the right to describe the topic '%s'"
+                        .formatted(SchemaSubjects.CONFIG, revealed);
     }
 
     /** Returns true if the operation is allowed, and logs the denial otherwise. */

@@ -95,6 +95,13 @@ final class ConfigChange {
     private void alterTopic(Topic topic, ConfigEdits edits, Completions.Failure failure) {
         try {
             var changes = edits.changes(topic.configs().keySet(), name -> list(topic, name));
+            String denial =
+                    Access.subjectDenial(
+                            connection.identity(), topic.name(), topic.configs(), changes);
+            if (denial != null) {
+                failure.failed(Errors.TOPIC_AUTHORIZATION_FAILED, denial);
+                return;
+            }
             completions.add(
                     validateOnly
                             ? services.topics().validateConfig(topic.id(), changes)

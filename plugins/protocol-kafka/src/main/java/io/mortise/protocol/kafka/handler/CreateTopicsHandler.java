@@ -182,6 +182,12 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
             }
             configs.put(config.name(), config.value());
         }
+        String denial =
+                Access.subjectDenial(connection.identity(), asked.name(), Map.of(), configs);
+        if (denial != null) {
+            fail(result, Errors.TOPIC_AUTHORIZATION_FAILED, denial);
+            return;
+        }
         int partitions =
                 asked.assignments().isEmpty() ? asked.numPartitions() : asked.assignments().size();
         TopicSpec spec =

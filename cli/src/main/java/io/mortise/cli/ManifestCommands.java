@@ -48,7 +48,7 @@ final class ManifestCommands {
                 names = "--allow-omissions",
                 description =
                         "Exports even if there are restrictions that a manifest cannot declare,"
-                                + " such as bans.")
+                                + " such as bans, or schemas that cannot be exported.")
         private boolean allowOmissions;
 
         @Override
@@ -67,7 +67,8 @@ final class ManifestCommands {
                                         Collectors.joining(
                                                 "",
                                                 "a broker that is set up from this export would"
-                                                        + " allow more, because it omits:\n",
+                                                        + " allow more or lack schemas, because it"
+                                                        + " omits:\n",
                                                 "Give --allow-omissions, and copy these"
                                                         + " yourself")));
             }

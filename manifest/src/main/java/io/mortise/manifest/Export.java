@@ -52,6 +52,7 @@ public final class Export {
                     "AMQP's exchanges, queues, bindings and policies are not exported: "
                             + unavailable);
         }
+        List<String> omitted = new ArrayList<>();
         // A section that cannot be read is left out, because an empty one would prune its kind.
         for (Kind kind : Kinds.ALL) {
             try {
@@ -69,6 +70,9 @@ public final class Export {
                     throw refused;
                 }
                 warnings.add(kind.section() + " are not exported: " + refused.getMessage());
+                if (!lacksRight) {
+                    omitted.add(kind.section() + ": " + refused.getMessage());
+                }
             }
         }
         if (document.path(SubjectKind.INSTANCE.section()).isEmpty()) {
@@ -90,7 +94,8 @@ public final class Export {
         }
         Omissions omissions = Omissions.of(scope, tenant != null, prefix);
         warnings.addAll(omissions.warnings());
-        return new Export(document, List.copyOf(warnings), omissions.restrictions());
+        omitted.addAll(omissions.restrictions());
+        return new Export(document, List.copyOf(warnings), List.copyOf(omitted));
     }
 
     /** Returns the sections whose lists the broker may have filtered, which it does silently. */
@@ -147,7 +152,10 @@ public final class Export {
         return warnings;
     }
 
-    /** Returns the restrictions that a broker would lack if it were set up from this export. */
+    /**
+     * Returns the restrictions and schemas that a broker would lack if it were set up from this
+     * export.
+     */
     public List<String> omittedRestrictions() {
         return omittedRestrictions;
     }

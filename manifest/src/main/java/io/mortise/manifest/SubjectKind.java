@@ -135,7 +135,7 @@ final class SubjectKind implements Kind {
         }
     }
 
-    /** Returns true if an export goes on without the subjects after this refusal, and warns. */
+    /** Returns true if an export lists the subjects as omitted after this refusal. */
     static boolean isOmittedAfter(ApiException refused) {
         return refused.status() == TOO_LARGE || refused.status() == NOT_RUNNING;
     }

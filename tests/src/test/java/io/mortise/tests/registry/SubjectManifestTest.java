@@ -104,7 +104,9 @@ class SubjectManifestTest {
             here.registry().call("PUT /mode/order", "{'mode': 'READONLY'}");
             assertThat(here.run(1, "export")).contains("the modes of the schema registry");
             here.broker().plugins().stop("schema-registry");
-            assertThat(here.run(0, "export")).contains("subjects are not exported");
+            assertThat(here.run(1, "export")).contains("subjects: ", "is not running");
+            assertThat(here.run(0, "export --allow-omissions"))
+                    .contains("subjects are not exported");
         }
     }
 

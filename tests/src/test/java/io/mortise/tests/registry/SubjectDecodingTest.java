@@ -7,14 +7,23 @@ import static io.mortise.tests.registry.RegistryBroker.ORDER;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpServer;
+
 import io.mortise.spi.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.GZIPInputStream;
 
 /** A topic's subject decodes its values for the connectors that need JSON, and for no others. */
 @Tag("system")
@@ -69,6 +78,77 @@ class SubjectDecodingTest {
                                                                 && it.contains("FAILED")));
                 assertThat(here.values(name)).isEmpty();
             }
+        }
+    }
+
+    @Test
+    void aLookupDecodesTheKeysAndValuesOfItsTable(@TempDir Path data) throws Exception {
+        try (var here = RegistryBroker.start(data)) {
+            here.install(SQL);
+            byte row = (byte) here.registry().register("order", ORDER, "");
+            byte key = (byte) here.registry().register("table-key", "'int'", "");
+            here.post(
+                    "/topics",
+                    "{'name': 'table', 'configs': {'cleanup.policy': 'compact',"
+                            + " 'value.schema.subject': 'order'}}");
+            here.post(
+                    "/messages",
+                    "{'topic': 'table', 'keyBase64': '%s', 'valueBase64': '%s'}"
+                            .formatted(
+                                    Base64.getEncoder()
+                                            .encodeToString(new byte[] {0, 0, 0, 0, key, 14}),
+                                    Base64.getEncoder()
+                                            .encodeToString(new byte[] {0, 0, 0, 0, row, 2, 'x'})));
+            here.run(0, "topic create ids --partitions 1");
+            here.post("/messages", "{'topic': 'ids', 'value': '7'}");
+
+            process(
+                    here,
+                    "joined",
+                    SQL,
+                    "ids",
+                    "'sql': 'SELECT lookup(\\u0027table\\u0027, payload).item AS item FROM input'");
+
+            assertThat(result(here, "joined")).isEqualTo("{\"item\":\"x\"}");
+        }
+    }
+
+    @Test
+    void aDatabaseSinkGetsTheFields(@TempDir Path data) throws Exception {
+        List<String> points = new CopyOnWriteArrayList<>();
+        var influx = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        influx.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        InputStream body = exchange.getRequestBody();
+                        boolean zipped =
+                                exchange.getRequestHeaders().containsKey("Content-Encoding");
+                        points.add(
+                                new String(
+                                        (zipped ? new GZIPInputStream(body) : body).readAllBytes(),
+                                        UTF_8));
+                        exchange.sendResponseHeaders(204, -1);
+                    }
+                });
+        influx.start();
+        try (var here = RegistryBroker.start(data)) {
+            here.install("connector-http");
+            int id = here.registry().register("order", ORDER, "");
+            here.post(
+                    "/topics", "{'name': 'orders', 'configs': {'value.schema.subject': 'order'}}");
+            here.publish("orders", id, 2, 'x');
+
+            here.post(
+                    "/connectors",
+                    "{'name': 'points', 'plugin': 'connector-http', 'topics': ['orders'], 'settings': {'type': 'influx', 'api': 'v1', 'database': 'shop', 'url': 'http://127.0.0.1:%d'}}"
+                            .formatted(influx.getAddress().getPort()));
+
+            Await.until(
+                    "the point",
+                    () -> points.stream().anyMatch(it -> it.startsWith("orders item=\"x\"")));
+        } finally {
+            influx.stop(0);
         }
     }
 

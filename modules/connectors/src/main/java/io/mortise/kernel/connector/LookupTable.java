@@ -6,13 +6,17 @@ import io.mortise.kernel.connector.ProcessorMemory.Reservation;
 import io.mortise.kernel.delivery.append.PartitionOrder;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.record.OrderStamp;
+import io.mortise.kernel.topic.BrokerTopic;
+import io.mortise.kernel.topic.TopicSchemas;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.ValueCheck;
 import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.SinkRecord;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -43,6 +48,10 @@ final class LookupTable {
     private final Reservation memory;
     private final List<Cursor> cursors = new ArrayList<>();
     private TableRows rows;
+
+    /** The subject by which the rows were decoded, or null if the topic names none. */
+    private @Nullable String subject;
+
     private long readAheadBytes;
 
     /** The next batch must see the records with lower stamps. */
@@ -138,7 +147,7 @@ final class LookupTable {
      * @throws RefusedException if the topic cannot be a table
      */
     String open() {
-        Topic topic = group.services().topics().find(group.definition().tenant(), name);
+        BrokerTopic topic = group.services().topics().find(group.definition().tenant(), name);
         if (topic == null) {
             unload();
             return "table "
@@ -151,10 +160,12 @@ final class LookupTable {
         }
         int count = topic.partitionCount();
         if (count < cursors.size()
+                || !Objects.equals(subject, TopicSchemas.subjectOf(topic))
                 || !IntStream.range(0, cursors.size())
                         .allMatch(i -> cursors.get(i).isValidFor(topic.partition(i)))) {
             unload();
         }
+        subject = TopicSchemas.subjectOf(topic);
         int fetchBytes = Math.max(MIN_FETCH_BYTES, READ_AHEAD_BYTES / count);
         for (int i = cursors.size(); i < count; i++) {
             Partition partition = topic.partition(i);
@@ -214,7 +225,16 @@ final class LookupTable {
         }
         while (!merge.isEmpty() && !cancelled.getAsBoolean()) {
             Cursor cursor = merge.remove();
-            rows.apply(cursor.reader.next().record());
+            SinkRecord row;
+            try {
+                row = decoded(cursor.reader.peek().record());
+            } catch (RefusedException unavailable) {
+                throw new RetriableException(
+                        "cannot decode table " + name + ": " + unavailable.refusal().message(),
+                        unavailable);
+            }
+            cursor.reader.next();
+            rows.apply(row);
             if (fill(cursor)) {
                 merge.add(cursor);
             }
@@ -225,6 +245,36 @@ final class LookupTable {
         return cursors.stream().anyMatch(Cursor::isBehind)
                 ? "waiting for an open transaction in table " + name
                 : "";
+    }
+
+    /**
+     * Returns a record whose key and value are JSON if they name versions of the topic's subjects.
+     */
+    private SinkRecord decoded(SinkRecord record) {
+        return subject == null
+                ? record
+                : new SinkRecord(
+                        record.origin(),
+                        record.topic(),
+                        record.partition(),
+                        record.offset(),
+                        record.timestampMillis(),
+                        decoded(name + "-key", record.key(), record, "__key_schema_id"),
+                        decoded(subject, record.value(), record, ValueCheck.SCHEMA_HEADER),
+                        record.headers());
+    }
+
+    private byte @Nullable [] decoded(
+            String bySubject, byte @Nullable [] bytes, SinkRecord record, String header) {
+        if (bytes == null) {
+            return null;
+        }
+        try {
+            return Objects.requireNonNullElse(
+                    group.decode(bySubject, bytes, record.headers(), header), bytes);
+        } catch (IllegalArgumentException _) {
+            return bytes; // Like any row that is not JSON, it fails only the look-ups of its key.
+        }
     }
 
     /** Returns true if the cursor has a decoded record. Also updates the reserved memory. */

@@ -327,7 +327,7 @@ public final class TaskGroup implements AutoCloseable {
     }
 
     /** See {@link TopicSchemas#decode}. A node for connectors may not have a new schema yet. */
-    private byte @Nullable [] decode(
+    byte @Nullable [] decode(
             @Nullable String subject, byte[] bytes, List<Header> headers, String header) {
         TopicSchemas schemas = services.topics().schemas();
         TenantId tenant = definition.tenant();

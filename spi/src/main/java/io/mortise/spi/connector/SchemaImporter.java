@@ -5,9 +5,11 @@ package io.mortise.spi.connector;
 
 import io.mortise.spi.TenantId;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Optionally implemented by a protocol that stores schemas, so that the administration and links
@@ -17,8 +19,13 @@ import java.util.List;
  */
 @ConsumerType
 public interface SchemaImporter {
-    /** Returns a copy into a tenant's registry that has not connected yet. */
-    Copy open(TenantId tenant, RemoteRegistry source);
+    /**
+     * Returns a copy into a tenant's registry that has not connected yet.
+     *
+     * @param onChange receives the names of the changed subjects whenever changes have been stored,
+     *     on the thread of that call. It may block
+     */
+    Copy open(TenantId tenant, RemoteRegistry source, Consumer<List<String>> onChange);
 
     /**
      * Copies from one registry. Thread-safe. Methods block until their changes are durable, and
@@ -34,10 +41,18 @@ public interface SchemaImporter {
         Result copyAll(boolean dryRun);
 
         /**
-         * Copies the schemas that records name, if the tenant lacks them. It connects only in that
-         * case, and accepts records whose schemas the source lacks too.
+         * Copies the schemas that records name, if the tenant lacks them. It connects only for an
+         * id that it has not seen before, and accepts records whose schemas the source lacks too.
+         *
+         * @throws io.mortise.spi.RefusedException also if an id of a record has another schema here
          */
         void copyFor(List<SourceRecord> records);
+
+        /**
+         * Returns why records that were written here could not be decoded in the source, or null if
+         * it has all the schemas of the tenant that they name.
+         */
+        @Nullable String whyUndecodable(List<SinkRecord> records);
 
         /** Returns a sentence for each subject that is not fully copied, as last seen. */
         List<String> problems();

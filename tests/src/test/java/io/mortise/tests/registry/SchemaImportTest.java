@@ -187,21 +187,9 @@ class SchemaImportTest {
     void aLinkCopiesEachSchemaBeforeItsRecordsAndTheRestAtThePromotion() throws Exception {
         try (var old = start("old", "protocol-kafka");
                 var here = start("here", "protocol-kafka", "connector-copy")) {
-            here.install("connector-kafka");
             RegistryClient source = old.registry();
             source.register("unused", "'int'", "");
-            old.run(0, "topic create carts --partitions 1");
-            Path config = folder.resolve("old.yaml");
-            Files.writeString(
-                    config,
-                    """
-                    bootstrap.servers: 127.0.0.1:%d
-                    source.topics: carts
-                    source.trusted: false
-                    schema.registry.url: %s
-                    """
-                            .formatted(old.broker().port("kafka"), old.url()));
-            here.run(0, "link create old --config " + config);
+            link(old, here);
             Await.until("the first pass", () -> here.registry().has("unused"));
             here.run(0, "topic create decoded --partitions 1");
             // This processor fails for a record whose schema is missing.
@@ -228,6 +216,74 @@ class SchemaImportTest {
             source.register("last", "'float'", "");
             here.run(0, "link promote old");
             assertThat(here.registry().call(ALL)).isEqualTo(source.call(ALL));
+        }
+    }
+
+    private void link(RegistryBroker old, RegistryBroker here) throws Exception {
+        here.install("connector-kafka");
+        old.run(0, "topic create carts --partitions 1");
+        Path config = folder.resolve("old.yaml");
+        Files.writeString(
+                config,
+                """
+                bootstrap.servers: 127.0.0.1:%d
+                source.topics: carts
+                source.trusted: false
+                schema.registry.url: %s
+                """
+                        .formatted(old.broker().port("kafka"), old.url()));
+        here.run(0, "link create old --config " + config);
+    }
+
+    private static void awaitStatus(RegistryBroker here, String text) {
+        Await.until(text, () -> here.run(0, "connector status old").contains(text));
+    }
+
+    @Test
+    void aLinkCopiesNoRecordInEitherDirectionThatWouldBeMisread() throws Exception {
+        try (var old = start("old", "protocol-kafka");
+                var here = start("here", "protocol-kafka")) {
+            int id = old.registry().register("carts-value", ORDER, "");
+            assertThat(here.registry().register("carts-value", ORDER.replace("item", "other"), ""))
+                    .isEqualTo(id);
+            link(old, here);
+            old.publish("carts", id, 2, 'x');
+
+            awaitStatus(here, "another schema here than in the source");
+            assertThat(here.values("carts")).isEmpty();
+            here.registry().call("DELETE /subjects/carts-value");
+            here.registry().call("DELETE /subjects/carts-value?permanent=true");
+            Await.until(
+                    "the record", () -> here.values("carts").equals(List.of("{\"item\":\"x\"}")));
+            Await.until("the audit", () -> here.run(0, "audit").contains("CopySchemas"));
+
+            here.run(0, "link promote old --reverse");
+            here.publish("carts", id, 2, 'y');
+            Await.until("a record with a copied id", () -> old.values("carts").size() == 2);
+            here.registry().call("PUT /config/carts-value", "{'compatibility': 'NONE'}");
+            int added = here.registry().register("carts-value", "'int'", "");
+            here.publish("carts", added, 14);
+
+            awaitStatus(here, "lacks the id " + added);
+            assertThat(here.run(1, "link revert old --force")).contains("lacks the id " + added);
+            assertThat(old.values("carts")).hasSize(2);
+            old.run(0, "schema import --from " + here.url());
+            Await.until("the held record", () -> old.values("carts").size() == 3);
+            assertThat(old.values("carts").getLast()).isEqualTo("7");
+        }
+    }
+
+    @Test
+    void theIdsOfARefusedSubjectAreNotIssuedHere() throws Exception {
+        try (var old = start("old");
+                var here = start("here")) {
+            old.registry().call("PUT /mode", "{'mode': 'IMPORT'}");
+            old.registry().register("both", "'int'", "'id': 2");
+            here.registry().register("both", "'long'", "");
+
+            here.run(1, "schema import --from " + old.url());
+
+            assertThat(here.registry().register("next", "'double'", "")).isGreaterThan(1_000_000);
         }
     }
 

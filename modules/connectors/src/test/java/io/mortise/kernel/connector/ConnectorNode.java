@@ -199,7 +199,12 @@ public final class ConnectorNode implements AutoCloseable {
                         memory,
                         new Formats(),
                         (_, _) -> true);
-        var running = new Links(() -> null, List::of, _ -> CompletableFuture.completedFuture(0L));
+        var running =
+                new Links(
+                        () -> null,
+                        List::of,
+                        (_, _) -> {},
+                        _ -> CompletableFuture.completedFuture(0L));
         stores =
                 new ConnectorStores(
                         positions,

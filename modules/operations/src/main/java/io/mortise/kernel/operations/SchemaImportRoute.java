@@ -60,7 +60,7 @@ final class SchemaImportRoute {
         if (!running.tryAcquire()) {
             throw new RefusedException(Reason.BUSY, "another import of schemas is running");
         }
-        try (SchemaImporter.Copy copy = importer.open(call.tenant(), source)) {
+        try (SchemaImporter.Copy copy = importer.open(call.tenant(), source, _ -> {})) {
             return answer(copy.copyAll(dryRun), copy.problems());
         } finally {
             running.release();

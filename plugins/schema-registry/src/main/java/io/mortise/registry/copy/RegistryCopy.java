@@ -4,13 +4,17 @@
 package io.mortise.registry.copy;
 
 import io.mortise.registry.check.NamedValue;
+import io.mortise.registry.copy.SourceComparison.Verdict;
 import io.mortise.registry.copy.SourceReader.Outline;
 import io.mortise.registry.store.Catalog;
 import io.mortise.registry.store.Importer;
 import io.mortise.registry.store.Importer.Action;
+import io.mortise.registry.store.Registrar;
 import io.mortise.registry.store.RegistryException;
 import io.mortise.registry.store.Store;
+import io.mortise.registry.store.StoredSchema;
 import io.mortise.registry.store.SubjectCopy;
+import io.mortise.registry.store.SubjectName;
 import io.mortise.registry.store.Version;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -19,6 +23,7 @@ import io.mortise.spi.broker.ValueCheck;
 import io.mortise.spi.connector.RemoteRegistry;
 import io.mortise.spi.connector.SchemaImporter;
 import io.mortise.spi.connector.SchemaImporter.Result;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.runtime.Clock;
@@ -39,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Copies another registry into that of a tenant. Thread-safe. */
 public final class RegistryCopy implements SchemaImporter.Copy {
@@ -52,6 +58,8 @@ public final class RegistryCopy implements SchemaImporter.Copy {
     private final RemoteRegistry source;
     private final CopyLimits limits;
     private final Clock clock;
+    private final Consumer<List<String>> onChange;
+    private final SourceComparison comparison;
 
     /** The subjects as they were last copied, whose schemas need not be read again. */
     private final Map<String, Copied> copied = new ConcurrentHashMap<>();
@@ -68,15 +76,27 @@ public final class RegistryCopy implements SchemaImporter.Copy {
 
     private record Copied(Outline there, List<Version> here) {}
 
-    private record Part(String topic, String header) {}
+    /**
+     * The keys or values of a topic.
+     *
+     * @param id an id of the tenant that the source lacks, or 0 for all that the tenant lacks
+     */
+    private record Part(String topic, String header, int id) {}
 
     public RegistryCopy(
-            Store store, TenantId tenant, RemoteRegistry source, CopyLimits limits, Clock clock) {
+            Store store,
+            TenantId tenant,
+            RemoteRegistry source,
+            CopyLimits limits,
+            Clock clock,
+            Consumer<List<String>> onChange) {
         this.store = store;
         this.tenant = tenant;
         this.source = source;
         this.limits = limits;
         this.clock = clock;
+        this.onChange = onChange;
+        this.comparison = new SourceComparison(store.catalog(tenant), source, () -> closed);
     }
 
     @Override
@@ -108,10 +128,29 @@ public final class RegistryCopy implements SchemaImporter.Copy {
     }
 
     private void copyFor(SourceRecord record, byte @Nullable [] bytes, String header) {
-        NamedValue named = lacking(record, bytes, header);
-        if (named == null || suspendedUntilNanos.containsKey(new Part(record.topic(), header))) {
+        NamedValue named = named(bytes, record.headers(), header);
+        if (named == null) {
             return;
         }
+        StoredSchema here = schemaOf(named);
+        var part = new Part(record.topic(), header, here == null ? 0 : here.id());
+        if (suspendedUntilNanos.containsKey(part)) {
+            return;
+        }
+        if (here == null) {
+            copySubjectsOf(named);
+            // A GUID may have an id now. A client may also have taken the id here meanwhile.
+            here = schemaOf(named(bytes, record.headers(), header));
+        }
+        Verdict verdict = here == null ? Verdict.MISSING : comparison.compare(named, here);
+        if (here != null && verdict == Verdict.OTHER) {
+            throw conflict(record.topic(), named, here);
+        } else if (verdict == Verdict.MISSING) {
+            suspendedUntilNanos.put(part, clock.nanoTime() + SUSPENSION_NANOS);
+        }
+    }
+
+    private void copySubjectsOf(NamedValue named) {
         try (var api = new SourceApi(source, () -> closed)) {
             var reader = new SourceReader(api, limits);
             Set<String> names = reader.subjectsOf(named);
@@ -121,30 +160,75 @@ public final class RegistryCopy implements SchemaImporter.Copy {
             }
             copy(reader, names, false);
         }
-        if (lacking(record, bytes, header) != null) {
-            suspendedUntilNanos.put(
-                    new Part(record.topic(), header), clock.nanoTime() + SUSPENSION_NANOS);
-        }
     }
 
-    /** Returns the name of a key's or value's schema if the tenant lacks it, and otherwise null. */
-    private @Nullable NamedValue lacking(
-            SourceRecord record, byte @Nullable [] bytes, String header) {
+    private RefusedException conflict(String topic, NamedValue named, StoredSchema here) {
+        return new RefusedException(
+                Reason.NOT_READY,
+                "a record of topic '%s' has %s, which is another schema here than in the source, so it would be misread. Delete the subject '%s' here, first softly and then permanently"
+                        .formatted(
+                                topic,
+                                named.name(),
+                                store.catalog(tenant).subjectsOf(here.id()).stream()
+                                        .findFirst()
+                                        .orElse("")));
+    }
+
+    @Override
+    public @Nullable String whyUndecodable(List<SinkRecord> records) {
+        for (SinkRecord record : records) {
+            String why = whyUndecodable(named(record.key(), record.headers(), KEY_HEADER));
+            if (why == null) {
+                why =
+                        whyUndecodable(
+                                named(record.value(), record.headers(), ValueCheck.SCHEMA_HEADER));
+            }
+            if (why != null) {
+                return why;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String whyUndecodable(@Nullable NamedValue named) {
+        StoredSchema here = schemaOf(named);
+        if (named == null || here == null) {
+            return null;
+        }
+        return switch (comparison.compare(named, here)) {
+            case SAME -> null;
+            case OTHER -> "its schema registry has another schema with " + named.name();
+            case MISSING ->
+                    "its schema registry lacks %s. Import that schema there with its id"
+                            .formatted(named.name());
+        };
+    }
+
+    /** Returns null if a key or value names no schema. */
+    private @Nullable NamedValue named(
+            byte @Nullable [] bytes, List<Header> headers, String header) {
         if (bytes == null) {
             return null;
         }
         byte[] inHeader = null;
-        for (Header each : record.headers()) {
+        for (Header each : headers) {
             inHeader = each.name().equals(header) ? each.value() : inHeader;
         }
+        NamedValue named = NamedValue.of(store.catalog(tenant), ByteBuffer.wrap(bytes), inHeader);
+        return named == null || (named.guid() == null && named.ids().iterator().next() < 1)
+                ? null
+                : named;
+    }
+
+    /** Returns null unless a subject of the tenant has the schema. */
+    private @Nullable StoredSchema schemaOf(@Nullable NamedValue named) {
         Catalog catalog = store.catalog(tenant);
-        NamedValue named = NamedValue.of(catalog, ByteBuffer.wrap(bytes), inHeader);
         for (int id : named == null ? Set.<Integer>of() : named.ids()) {
-            if (id < 1 || !catalog.subjectsOf(id).isEmpty()) {
-                return null;
+            if (!catalog.subjectsOf(id).isEmpty()) {
+                return catalog.find(id);
             }
         }
-        return named;
+        return null;
     }
 
     /** Copies subjects, and those to which they refer. */
@@ -171,7 +255,10 @@ public final class RegistryCopy implements SchemaImporter.Copy {
                 unreadable.put(name, String.valueOf(e.getMessage()));
             }
         }
-        Importer.Outcome outcome = store(changed, unreadable, dryRun);
+        Importer.Outcome outcome = store(changed, unreadable, reader.highestId(), dryRun);
+        if (!outcome.refused().isEmpty()) {
+            comparison.forget();
+        }
         outlines.keySet().removeAll(outcome.refused().keySet());
         outlines.forEach((name, outline) -> noteCopied(name, outline, dryRun));
         outcome.refused()
@@ -188,11 +275,22 @@ public final class RegistryCopy implements SchemaImporter.Copy {
     }
 
     private Importer.Outcome store(
-            List<SubjectCopy> subjects, Map<String, String> unreadable, boolean dryRun) {
-        if (subjects.isEmpty()) {
-            return new Importer.Outcome(List.of(), unreadable);
-        }
+            List<SubjectCopy> subjects,
+            Map<String, String> unreadable,
+            int highestId,
+            boolean dryRun) {
         try {
+            if (!dryRun) {
+                store.change(
+                        tenant,
+                        it -> {
+                            Registrar.reserveIds(it, highestId);
+                            return true;
+                        });
+            }
+            if (subjects.isEmpty()) {
+                return new Importer.Outcome(List.of(), unreadable);
+            }
             Importer.Outcome outcome =
                     store.change(tenant, it -> Importer.run(it, subjects, unreadable, dryRun));
             if (!dryRun && !outcome.steps().isEmpty()) {
@@ -201,6 +299,12 @@ public final class RegistryCopy implements SchemaImporter.Copy {
                         outcome.steps().size(),
                         source,
                         tenant);
+                onChange.accept(
+                        outcome.steps().stream()
+                                .map(Importer.Step::subject)
+                                .map(it -> it.equals(Catalog.GLOBAL) ? SubjectName.OF_REGISTRY : it)
+                                .distinct()
+                                .toList());
             }
             return outcome;
         } catch (RegistryException e) {

@@ -46,6 +46,7 @@ final class SourceReader {
     private final SourceApi api;
     private final CopyLimits limits;
     private long bytes;
+    private int highestId;
 
     /**
      * A subject without its schemas.
@@ -84,19 +85,32 @@ final class SourceReader {
 
     /** Returns subjects among which are those of a named schema; none if the source lacks it. */
     Set<String> subjectsOf(NamedValue named) {
-        String path =
-                named.guid() == null
-                        ? "/schemas/ids/" + named.ids().iterator().next()
-                        : "/schemas/guids/" + named.guid();
+        String path = pathOf(named);
         if (api.get(path).isMissingNode()) {
             return Set.of();
         }
         Set<String> names = new TreeSet<>();
         if (named.guid() == null) {
+            highestId = Math.max(highestId, named.ids().iterator().next());
             api.get(path + "/versions?deleted=true")
                     .forEach(it -> names.add(it.path("subject").asText()));
         }
         return names.isEmpty() ? subjects() : names;
+    }
+
+    static String pathOf(NamedValue named) {
+        return named.guid() == null
+                ? "/schemas/ids/" + named.ids().iterator().next()
+                : "/schemas/guids/" + named.guid();
+    }
+
+    static String pathOf(String subject, int version) {
+        return versionsPath(subject) + "/" + version + "?deleted=true";
+    }
+
+    /** Returns the highest id that the source has shown to this reader, or 0. */
+    int highestId() {
+        return highestId;
     }
 
     /** Reads the outline of a subject, or of {@link Catalog#GLOBAL}. */
@@ -146,8 +160,8 @@ final class SourceReader {
     SubjectCopy read(String subject, Outline outline) {
         List<SubjectCopy.Entry> entries = new ArrayList<>();
         for (int number : outline.versions()) {
-            String path = versionsPath(subject) + "/" + number + "?deleted=true";
-            if (api.get(path) instanceof ObjectNode json) {
+            if (api.get(pathOf(subject, number)) instanceof ObjectNode json) {
+                highestId = Math.max(highestId, json.path("id").intValue());
                 count(OVERHEAD_BYTES + json.toString().length());
                 entries.add(
                         SubjectCopy.Entry.of(

@@ -26,6 +26,7 @@ import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The running registry. Thread-safe. */
 public final class RegistryServer
@@ -98,8 +99,8 @@ public final class RegistryServer
     }
 
     @Override
-    public Copy open(TenantId tenant, RemoteRegistry source) {
-        return new RegistryCopy(store, tenant, source, limits, context.clock());
+    public Copy open(TenantId tenant, RemoteRegistry source, Consumer<List<String>> onChange) {
+        return new RegistryCopy(store, tenant, source, limits, context.clock(), onChange);
     }
 
     @Override

@@ -156,7 +156,9 @@ public final class Registrar {
                             .formatted(subject, schemas.level(subject), String.join("; ", faults)));
         }
         List<Integer> equal = schemas.equalIds(subject, candidate, wish.normalize());
-        return equal.isEmpty() ? store(nextId(), candidate.definition(null), 0) : equal.getFirst();
+        return equal.isEmpty()
+                ? store(nextId(change), candidate.definition(null), 0)
+                : equal.getFirst();
     }
 
     private int importSchema(Candidate candidate, Wish wish, int skipped) {
@@ -178,7 +180,7 @@ public final class Registrar {
     }
 
     /** The counter is stored as the next id and the epoch of the last loss before it. */
-    private long nextId() {
+    private static long nextId(Store.Change change) {
         String counter = change.watch(Catalog.NEXT_ID);
         String[] parts = (counter == null ? "1 -1" : counter).split(" ", -1);
         return Long.parseLong(parts[0])
@@ -190,9 +192,23 @@ public final class Registrar {
             throw new RegistryException(TOO_LARGE, "All schema ids are used");
         }
         change.requireRoom(Catalog.SCHEMA + id, definition);
-        long after = id + 1 + Math.min(skipped, (Integer.MAX_VALUE - id) / 2);
-        change.put(Catalog.NEXT_ID, Math.max(after, nextId()) + " " + change.lostEpoch());
+        advanceCounter(change, id, skipped);
         change.put(Catalog.SCHEMA + id, definition);
         return (int) id;
+    }
+
+    /**
+     * Keeps the ids of another registry from being issued here, because records may name them even
+     * if their subjects cannot be copied.
+     */
+    public static void reserveIds(Store.Change change, int highestId) {
+        if (highestId >= nextId(change)) {
+            advanceCounter(change, highestId, IDS_OF_SOURCE);
+        }
+    }
+
+    private static void advanceCounter(Store.Change change, long usedId, int skipped) {
+        long after = usedId + 1 + Math.min(skipped, (Integer.MAX_VALUE - usedId) / 2);
+        change.put(Catalog.NEXT_ID, Math.max(after, nextId(change)) + " " + change.lostEpoch());
     }
 }

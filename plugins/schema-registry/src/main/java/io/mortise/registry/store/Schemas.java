@@ -55,6 +55,11 @@ public record Schemas(Catalog catalog) {
         }
     }
 
+    /** Returns true if a valid schema has the same normal form as the one with an id. */
+    public boolean equalsStored(Declaration declared, int id) {
+        return catalog.idsOf(candidate(declared, true), true).contains(id);
+    }
+
     /** Returns a stored schema with the texts of its references. */
     public RegisteredSchema source(StoredSchema schema) {
         return source(schema.text(), schema.references());

@@ -132,7 +132,8 @@ final class LinkCheck {
         if (registry == null) {
             return;
         }
-        try (var copy = links.schemaImporter().open(link.group().definition().tenant(), registry)) {
+        try (var copy =
+                links.openSchemas(links.schemaImporter(), link.group().definition(), registry)) {
             copy.copyAll(false);
             List<String> problems = copy.problems();
             // Each is counted, so that a confirmation does not cover a later one.

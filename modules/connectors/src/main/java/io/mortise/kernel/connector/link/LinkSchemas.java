@@ -5,8 +5,11 @@ package io.mortise.kernel.connector.link;
 
 import io.mortise.kernel.connector.TaskGroup;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.RefusedWriteException;
 import io.mortise.spi.connector.RemoteRegistry;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SchemaImporter;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -57,7 +60,7 @@ final class LinkSchemas implements AutoCloseable {
         if (copy == null || current != importer) {
             close();
             importer = current;
-            copy = current.open(group.definition().tenant(), source);
+            copy = links.openSchemas(current, group.definition(), source);
         }
         return copy;
     }
@@ -72,6 +75,27 @@ final class LinkSchemas implements AutoCloseable {
             copy().copyFor(records);
         }
         return true;
+    }
+
+    /**
+     * Refuses records for the source unless its registry has the schemas that they name. The link
+     * does not register them there, because that registry would then issue the same further ids as
+     * this one. Blocks.
+     *
+     * @throws RetriableException if that cannot be determined now
+     */
+    void requireInSource(List<SinkRecord> records)
+            throws RefusedWriteException, RetriableException {
+        String why;
+        try {
+            why = copy().whyUndecodable(records);
+        } catch (RefusedException e) {
+            throw new RetriableException(e.refusal().message(), e);
+        }
+        if (why != null) {
+            // As a refusal of the whole topic, it never lets a return leave records out.
+            throw new RefusedWriteException(why, true, new IllegalStateException(why));
+        }
     }
 
     /** Takes the result of a finished pass, and starts the next one when it is due. */

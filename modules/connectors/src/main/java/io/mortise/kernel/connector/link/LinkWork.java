@@ -173,7 +173,7 @@ final class LinkWork implements LinkTasks.Copy {
 
     private boolean start() throws Exception {
         store = new LinkStore(group, context.epoch());
-        promoted = new PromotedTopics(group, context, store, links, this::isShare);
+        promoted = new PromotedTopics(group, context, store, links, schemas, this::isShare);
         promoted.settle();
         task.start(Map.of());
         return true;

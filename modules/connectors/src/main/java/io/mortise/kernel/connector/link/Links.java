@@ -6,6 +6,7 @@ import io.mortise.kernel.connector.LinkTasks;
 import io.mortise.kernel.connector.TaskCounts;
 import io.mortise.kernel.connector.TaskGroup;
 import io.mortise.kernel.connector.TaskThread;
+import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -13,6 +14,7 @@ import io.mortise.spi.Remedy;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.LinkConnector;
+import io.mortise.spi.connector.RemoteRegistry;
 import io.mortise.spi.connector.SchemaImporter;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.protocol.ConsumerGroupImports;
@@ -32,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +51,7 @@ public final class Links implements LinkTasks {
 
     private final Supplier<@Nullable ConsumerGroupImports> imports;
     private final Supplier<Collection<SchemaImporter>> schemaImporters;
+    private final BiConsumer<ConnectorDefinition, List<String>> schemaAudit;
     private final Function<Topic, CompletionStage<Long>> heldCounts;
     private final Map<LinkGroups, String> running = new ConcurrentHashMap<>();
 
@@ -69,13 +73,16 @@ public final class Links implements LinkTasks {
      *
      * @param imports supplies the protocol that has the groups, or null while it is not running
      * @param schemaImporters supplies the running protocols that store schemas
+     * @param schemaAudit records the subjects that a link has changed, and may block
      * @param heldCounts counts the delayed and uncommitted messages that are held for a topic
      */
     public Links(
             Supplier<@Nullable ConsumerGroupImports> imports,
             Supplier<Collection<SchemaImporter>> schemaImporters,
+            BiConsumer<ConnectorDefinition, List<String>> schemaAudit,
             Function<Topic, CompletionStage<Long>> heldCounts) {
         this.schemaImporters = schemaImporters;
+        this.schemaAudit = schemaAudit;
         this.imports = imports;
         this.heldCounts = heldCounts;
     }
@@ -93,6 +100,12 @@ public final class Links implements LinkTasks {
     /** Returns the number of messages that are held for a topic, outside its log. Blocks. */
     long heldCount(Topic topic) throws InterruptedException {
         return TaskGroup.await(heldCounts.apply(topic));
+    }
+
+    /** Opens a link's copy of a registry, whose changes are audited. */
+    SchemaImporter.Copy openSchemas(
+            SchemaImporter importer, ConnectorDefinition link, RemoteRegistry source) {
+        return importer.open(link.tenant(), source, changed -> schemaAudit.accept(link, changed));
     }
 
     /** Returns the protocol that stores schemas, or refuses while it is not running. */

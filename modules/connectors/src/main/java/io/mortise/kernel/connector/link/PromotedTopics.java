@@ -37,6 +37,7 @@ final class PromotedTopics implements AutoCloseable {
     private final TaskContext context;
     private final LinkStore store;
     private final Links links;
+    private final @Nullable LinkSchemas schemas;
     private final Predicate<String> share;
     private @Nullable LinkRemote remote;
     private @Nullable WriteBack writeBack;
@@ -47,11 +48,13 @@ final class PromotedTopics implements AutoCloseable {
             TaskContext context,
             LinkStore store,
             Links links,
+            @Nullable LinkSchemas schemas,
             Predicate<String> share) {
         this.group = group;
         this.context = context;
         this.store = store;
         this.links = links;
+        this.schemas = schemas;
         this.share = share;
     }
 
@@ -106,7 +109,7 @@ final class PromotedTopics implements AutoCloseable {
     private int refresh(List<Promotion> marks, Map<String, RemoteTopic> remotes) throws Exception {
         if (remote == null || writeBack == null) {
             remote = ((LinkConnector) group.connector()).remote(context);
-            writeBack = new WriteBack(group, store, remote, links);
+            writeBack = new WriteBack(group, store, remote, links, schemas);
         }
         Map<PromotedLog, Partition> copiedBack = new LinkedHashMap<>();
         for (Promotion mark : marks) {

@@ -57,6 +57,7 @@ final class WriteBack {
     private final LinkStore store;
     private final LinkRemote remote;
     private final Links links;
+    private final @Nullable LinkSchemas schemas;
 
     /** The partitions by name. One that has filled a batch moves to the end. */
     private final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
@@ -96,11 +97,17 @@ final class WriteBack {
     /** The part of a batch from one partition, which ends before the local offset {@code next}. */
     private record Part(Source source, List<SinkRecord> records, long next) {}
 
-    WriteBack(TaskGroup group, LinkStore store, LinkRemote remote, Links links) {
+    WriteBack(
+            TaskGroup group,
+            LinkStore store,
+            LinkRemote remote,
+            Links links,
+            @Nullable LinkSchemas schemas) {
         this.group = group;
         this.store = store;
         this.remote = remote;
         this.links = links;
+        this.schemas = schemas;
     }
 
     /** Replaces the partitions to copy, and resolves an interrupted transaction in the new ones. */
@@ -194,6 +201,9 @@ final class WriteBack {
         if (!records.isEmpty()) {
             group.checkAuthor();
             try {
+                if (schemas != null) {
+                    schemas.requireInSource(records);
+                }
                 storePairs(parts, remote.write(records));
             } catch (RefusedWriteException e) {
                 isolate(parts.stream().filter(it -> !it.records.isEmpty()).toList(), e);

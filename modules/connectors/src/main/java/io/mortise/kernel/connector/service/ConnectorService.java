@@ -171,6 +171,8 @@ public final class ConnectorService implements NodeService {
         return new Links(
                 () -> node.protocols().with(ConsumerGroupImports.class).get("kafka"),
                 () -> node.protocols().with(SchemaImporter.class).values(),
+                new LinkSchemaAudit(node.admin().audit(), node.core().environment().metadata())
+                        ::changed,
                 node.held()::count);
     }
 

@@ -129,6 +129,13 @@ class CurrentClickHouseTest {
                     Map(String, String)                 | {"a": {"b":null}}           | {'a':'{"b":null}'}         | null
                     SimpleAggregateFunction(max, UInt8) | 255                         | 255                        | 300
                     Tuple(a UInt8, b String)            | {"a": 1, "b": "x"}          | (1,'x')                    | {"a": 1, "b": "x", "c": 2}
+                    Tuple(a UInt8, `b, c` Date)         | {"a": 1, "b, c": "2026-02-28"} | (1,'2026-02-28')        | {"a": 1, "b, c": "2026-02-31"}
+                    Tuple(UInt8, Nullable(Int8))        | [1, null]                   | (1,NULL)                   | [1, 300]
+                    Array(Tuple(a Array(UInt8), b UInt8)) | [{"a": [1], "b": 2}]      | [([1],2)]                  | [{"a": [1], "b": null}]
+                    Map(UInt8, String)                  | {"255": "x"}                | {255:'x'}                  | {"300": "x"}
+                    Float32                             | 1e30                        | 1e30                       | 1e39
+                    Float64                             | "inf"                       | inf                        | "1e400"
+                    String                              | "\\ud83d\\ude00"            | 😀                         | "\\ude00"
                     JSON                                | {"a": {"b": [1]}}           | {"a":{"b":[1]}}            | 5
                     """)
     void valueIsStoredOrRejected(String type, String valid, String stored, String invalid)

@@ -13,27 +13,19 @@ import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds the nulls, numbers, times and UUIDs that ClickHouse would change without an error. */
 final class ClickHouseColumns {
-    private static final Pattern TYPE =
-            Pattern.compile(
-                    "(?:(?:Array|LowCardinality|Nullable)\\(|(?:Map|SimpleAggregateFunction)\\([\\w()]+,"
-                        + " )*(\\w+)(?:\\((\\d))?.*");
-
-    private static final Pattern MAP = Pattern.compile("\\bMap\\(");
-
-    /** The types that can store a null, or that contain such a type. */
-    private static final Pattern NULLABLE =
-            Pattern.compile("\\b(Nullable|Variant|Dynamic|JSON|Object)\\b");
-
     private static final Pattern NUMBER =
             Pattern.compile(
-                    "(?i)[-+]?(?:(?:\\d++\\.?\\d*+|\\.\\d++)(?:e[-+]?\\d++)?|inf|infinity|nan)|true|false");
+                    "(?i)[-+]?(?:((?:\\d++\\.?\\d*+|\\.\\d++)(?:e[-+]?\\d++)?)|inf|infinity|nan)|true|false");
     private static final Pattern INTEGER_TYPE = Pattern.compile("(U?)Int(\\d+)");
 
     /** More than the digits of a 256-bit integer. */
@@ -52,7 +44,7 @@ final class ClickHouseColumns {
                     "(\\d{4})-(\\d\\d)-(\\d\\d)(?:[T"
                         + " ](\\d\\d):(\\d\\d):(\\d\\d)(?:\\.\\d+)?(?:Z|[-+]\\d\\d:?\\d\\d)?)?");
 
-    /** Tests a value that is neither null nor an array. */
+    /** Tests the current value, and reads it to its end if it is valid. */
     private interface Check {
         boolean accepts(JsonParser value) throws IOException;
     }
@@ -67,16 +59,10 @@ final class ClickHouseColumns {
         }
     }
 
-    /**
-     * A column with its innermost type.
-     *
-     * @param collection true for an array or a map, which cannot be null itself
-     * @param maps the number of maps around the innermost type
-     * @param check null if the server's own check is sufficient
-     */
-    private record Column(
-            String type, boolean collection, long maps, boolean nullable, @Nullable Check check) {}
+    /** A column, with the name of its innermost type. */
+    private record Column(String type, Check check) {}
 
+    private final boolean readsSecondsInText;
     private final Map<String, Column> columns = new HashMap<>();
 
     /**
@@ -85,34 +71,115 @@ final class ClickHouseColumns {
      * @param readsSecondsInText false if the server takes digits in text for a calendar date
      */
     ClickHouseColumns(String description, boolean readsSecondsInText) {
+        this.readsSecondsInText = readsSecondsInText;
         for (String line : description.lines().toList()) {
             String[] fields = line.split("\t", -1);
-            Matcher type = TYPE.matcher(fields.length > 1 ? fields[1] : "");
-            if (type.matches()) {
+            if (fields.length > 1) {
+                var type = ClickHouseType.parse(fields[1].translateEscapes());
                 columns.put(
                         fields[0].translateEscapes(),
-                        new Column(
-                                type.group(1),
-                                fields[1].startsWith("Array(") || fields[1].startsWith("Map("),
-                                MAP.matcher(fields[1]).region(0, type.start(1)).results().count(),
-                                NULLABLE.matcher(fields[1]).find(),
-                                check(type, readsSecondsInText)));
+                        new Column(type.innermost().name(), check(type)));
             }
         }
     }
 
-    private static @Nullable Check check(Matcher type, boolean readsSecondsInText) {
-        Matcher integer = INTEGER_TYPE.matcher(type.group(1));
+    private Check check(ClickHouseType type) {
+        return switch (type.name()) {
+            case "LowCardinality", "SimpleAggregateFunction" -> check(type.wrapped());
+            case "Nullable" -> {
+                Check inner = check(type.wrapped());
+                yield it -> it.hasToken(JsonToken.VALUE_NULL) || inner.accepts(it);
+            }
+            case "Variant", "Dynamic", "JSON", "Object" -> ClickHouseColumns::skip;
+            case "Array" -> array(check(type.wrapped()));
+            case "Nested" -> array(tuple(type));
+            case "Tuple" -> tuple(type);
+            case "Map" ->
+                    map(
+                            check(ClickHouseType.parse(type.arguments().getFirst())),
+                            check(type.wrapped()));
+            default -> {
+                Check scalar = scalar(type);
+                yield it -> !it.hasToken(JsonToken.VALUE_NULL) && scalar.accepts(it);
+            }
+        };
+    }
+
+    /** Accepts a value for which the server's own check is sufficient. */
+    private static boolean skip(JsonParser value) throws IOException {
+        value.skipChildren();
+        return true;
+    }
+
+    private static Check array(Check element) {
+        return it -> {
+            boolean valid = it.isExpectedStartArrayToken();
+            while (valid && it.nextToken() != JsonToken.END_ARRAY) {
+                valid = element.accepts(it);
+            }
+            return valid;
+        };
+    }
+
+    private static Check map(Check key, Check value) {
+        return it -> {
+            boolean valid = it.isExpectedStartObjectToken();
+            while (valid && it.nextFieldName() != null) {
+                valid = key.accepts(it) && it.nextToken() != null && value.accepts(it);
+            }
+            return valid;
+        };
+    }
+
+    /** The server judges missing and surplus elements. */
+    private Check tuple(ClickHouseType type) {
+        List<Check> byPlace = new ArrayList<>();
+        Map<String, Check> byLabel = new HashMap<>();
+        for (String argument : type.arguments()) {
+            var element = ClickHouseType.parse(argument);
+            byPlace.add(check(element));
+            byLabel.put(element.label(), byPlace.getLast());
+        }
+        return it -> {
+            boolean valid = it.currentToken().isStructStart();
+            boolean labelled = it.isExpectedStartObjectToken();
+            for (int i = 0; valid && !it.nextValue().isStructEnd(); i++) {
+                Check element =
+                        labelled
+                                ? byLabel.get(it.currentName())
+                                : i < byPlace.size() ? byPlace.get(i) : null;
+                valid = element == null ? skip(it) : element.accepts(it);
+            }
+            return valid;
+        };
+    }
+
+    private Check scalar(ClickHouseType type) {
+        Matcher integer = INTEGER_TYPE.matcher(type.name());
         if (integer.matches()) {
             int bits = Integer.parseInt(integer.group(2));
             boolean signed = integer.group(1).isEmpty();
             return value -> isInteger(value, signed, bits);
         }
-        return switch (type.group(1)) {
-            case "Float32", "Float64", "BFloat16", "Decimal" ->
-                    it -> it.currentToken().isNumeric() || NUMBER.matcher(it.getText()).matches();
-            default -> textCheck(type, readsSecondsInText);
+        return switch (type.name()) {
+            case "Float32", "BFloat16" -> it -> isNumber(it, /* single= */ true);
+            case "Float64", "Decimal" -> it -> isNumber(it, /* single= */ false);
+            default -> Objects.<Check>requireNonNullElse(textCheck(type), ClickHouseColumns::skip);
         };
+    }
+
+    /** The server would store a number beyond its range as infinity. */
+    private static boolean isNumber(JsonParser value, boolean single) throws IOException {
+        if (value.currentToken().isNumeric()) {
+            return isWithin(value.getDoubleValue(), single);
+        }
+        Matcher text = NUMBER.matcher(value.getText());
+        return text.matches()
+                && (text.group(1) == null || isWithin(Double.parseDouble(text.group(1)), single));
+    }
+
+    private static boolean isWithin(double number, boolean single) {
+        return single ? Float.isFinite((float) number) : Double.isFinite(number);
     }
 
     private static boolean isInteger(JsonParser value, boolean signed, int bits)
@@ -127,8 +194,8 @@ final class ClickHouseColumns {
         return text.equals("true") || text.equals("false") || fits(text, signed, bits);
     }
 
-    private static @Nullable TextCheck textCheck(Matcher type, boolean readsSecondsInText) {
-        return switch (type.group(1)) {
+    private @Nullable TextCheck textCheck(ClickHouseType type) {
+        return switch (type.name()) {
             case "Bool" -> (_, it) -> !it.isEmpty();
             case "UUID" -> (_, it) -> UUID.matcher(it).matches();
             case "Date" -> (_, it) -> isTime(it, 1970, 2105);
@@ -140,7 +207,10 @@ final class ClickHouseColumns {
                                             && isPlausible(it, 0)
                                     : isTime(it, 1970, 2105);
             case "DateTime64" -> {
-                int precision = type.group(2) == null ? 3 : number(type, 2);
+                int precision =
+                        type.arguments().isEmpty()
+                                ? 3
+                                : Integer.parseInt(type.arguments().getFirst());
                 yield (token, it) -> isDateTime64(token, it, precision);
             }
             default -> null;
@@ -214,14 +284,16 @@ final class ClickHouseColumns {
             parser.nextToken();
             if (column == null) {
                 parser.skipChildren();
-            } else if (parser.hasToken(JsonToken.VALUE_NULL)
-                    && (column.collection() || !column.nullable())) {
+                continue;
+            }
+            boolean isNull = parser.hasToken(JsonToken.VALUE_NULL);
+            if (!column.check().accepts(parser)) {
                 skipRow(parser);
-                return "the value of '%s' is null, but its column is not Nullable".formatted(name);
-            } else if (!accepts(column, column.maps(), parser)) {
-                skipRow(parser);
-                return "the value of '%s' is not a valid %s%s"
-                        .formatted(name, column.type(), hint(column));
+                return isNull
+                        ? "the value of '%s' is null, but its column is not Nullable"
+                                .formatted(name)
+                        : "the value of '%s' is not a valid %s%s"
+                                .formatted(name, column.type(), hint(column));
             }
         }
         return null;
@@ -239,34 +311,5 @@ final class ClickHouseColumns {
                 ? ": write ISO 8601 text, or a number in the column's unit that gives a time from"
                         + " 1973 on"
                 : "";
-    }
-
-    private static boolean accepts(Column column, long maps, JsonParser parser) throws IOException {
-        if (parser.hasToken(JsonToken.VALUE_NULL)) {
-            return column.nullable();
-        }
-        if (maps > 0 && parser.isExpectedStartObjectToken()) {
-            while (parser.nextFieldName() != null) {
-                parser.nextToken();
-                if (!accepts(column, maps - 1, parser)) {
-                    return false;
-                }
-            }
-            return true;
-        }
-        if (!parser.isExpectedStartArrayToken()) {
-            Check check = column.check();
-            if (check == null) {
-                parser.skipChildren();
-                return true;
-            }
-            return check.accepts(parser);
-        }
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            if (!accepts(column, maps, parser)) {
-                return false;
-            }
-        }
-        return true;
     }
 }

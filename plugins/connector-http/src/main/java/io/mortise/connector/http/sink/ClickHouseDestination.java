@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http.sink;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static java.util.Objects.requireNonNull;
@@ -15,6 +16,7 @@ import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.connector.http.client.WebhookResponse.Meaning;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.mapping.StrictUtf8;
+import io.mortise.mapping.Surrogates;
 import io.mortise.spi.connector.RecordTarget.Part;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -115,6 +117,7 @@ final class ClickHouseDestination implements Destination {
                     if (violation != null) {
                         throw new RecordMappingException(violation);
                     }
+                    requireUnicode(value);
                     return value;
                 }
             }
@@ -122,6 +125,21 @@ final class ClickHouseDestination implements Destination {
             throw new RecordMappingException("the value is not valid JSON");
         }
         throw new RecordMappingException("the value is not one JSON object in UTF-8");
+    }
+
+    /** The server would store an escaped half of a surrogate pair as invalid bytes. */
+    private static void requireUnicode(byte[] json) throws IOException, RecordMappingException {
+        if (!new String(json, ISO_8859_1).contains("\\u")) {
+            return;
+        }
+        try (JsonParser parser = JSON.createParser(json)) {
+            while (parser.nextToken() != null) {
+                if (Surrogates.hasUnpaired(parser.getText())) {
+                    throw new RecordMappingException(
+                            "the value has text that is not valid Unicode");
+                }
+            }
+        }
     }
 
     @Override

@@ -22,7 +22,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -117,9 +116,10 @@ final class MemberSupervisor implements RunningNode {
         this.options = options;
         this.clock = options.clock();
         this.nodeId = options.config().nodeId();
-        if (Files.exists(options.data())) { // A refused first start creates no directory.
-            new StandbyPromotion(options).resume();
-        }
+        // A start that the configuration refuses must not touch the data directory.
+        options.checkUsersFile(options.users());
+        var _ = ConfiguredKey.load(options);
+        new StandbyPromotion(options).resume();
         this.current = open();
         DedicatedThreads.start("mortise-cluster", this::run);
     }

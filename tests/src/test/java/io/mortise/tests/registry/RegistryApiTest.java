@@ -163,6 +163,37 @@ class RegistryApiTest {
     }
 
     @Test
+    void aNameInTwoReferencesMeansOneSchema() throws Exception {
+        String proto = "'schemaType': 'PROTOBUF'";
+        String common = "syntax = 'proto3'; message Old {}";
+        root.register("common.proto", common, proto);
+        root.register("common.proto", common + " message New {}", proto);
+        root.register(
+                "part.proto",
+                "syntax = 'proto3'; import 'common.proto'; message Part { Old old = 1; }",
+                proto + ", 'references': [" + reference("common.proto", 1) + "]");
+        root.register("Twice", V1, "");
+        root.register("Twice", V2, "");
+
+        root.register(
+                "whole",
+                "syntax = 'proto3'; import 'part.proto'; import 'common.proto'; message Whole { New"
+                        + " n = 1; }",
+                proto
+                        + ", 'references': [%s, %s]"
+                                .formatted(
+                                        reference("part.proto", 1), reference("common.proto", 2)));
+        String both =
+                "'references': [%s, %s]".formatted(reference("Twice", 1), reference("Twice", 2));
+        assertThat(root.refuses("POST /subjects/ambiguous/versions", schema("['R']", both), 42201))
+                .contains("'Twice' means both version 1");
+    }
+
+    private static String reference(String subject, int version) {
+        return "{'name': '%1$s', 'subject': '%1$s', 'version': %2$d}".formatted(subject, version);
+    }
+
+    @Test
     void aSoftDeletionKeepsTheSchemaAndItsReferences() throws Exception {
         int base =
                 root.register(

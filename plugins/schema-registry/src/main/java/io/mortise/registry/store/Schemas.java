@@ -10,6 +10,7 @@ import io.mortise.schemas.RegisteredSchema;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,6 +72,7 @@ public record Schemas(Catalog catalog) {
 
     private RegisteredSchema source(String text, List<Reference> references) {
         var closure = new Closure();
+        closure.resolve(references, 0);
         closure.addAll(references, 0);
         return new RegisteredSchema(text, closure.texts);
     }
@@ -89,28 +91,69 @@ public record Schemas(Catalog catalog) {
     /** Collects references, each after its own. */
     private final class Closure {
         private final Map<String, String> texts = new LinkedHashMap<>();
-        private final Set<String> names = new HashSet<>();
+        private final Map<String, Reference> byName = new HashMap<>();
+        private final Set<Reference> resolved = new HashSet<>();
+        private final Set<String> added = new HashSet<>();
         private long characters;
+
+        /** Decides which schema each name means. */
+        void resolve(List<Reference> references, int depth) {
+            for (Reference reference : references) {
+                if (resolved.add(reference)) {
+                    StoredSchema schema = schemaOf(reference);
+                    characters += schema.definition().length();
+                    requireLimits(depth);
+                    byName.merge(reference.name(), reference, this::choose);
+                    resolve(schema.references(), depth + 1);
+                }
+            }
+        }
+
+        /** The newer version of a Protobuf file has the fields that a writer may have used. */
+        private Reference choose(Reference first, Reference second) {
+            StoredSchema schema = schemaOf(first);
+            if (schema.normal().equals(schemaOf(second).normal())) {
+                return first;
+            } else if (schema.type() == SchemaType.PROTOBUF
+                    && first.subject().equals(second.subject())) {
+                return first.version() > second.version() ? first : second;
+            }
+            throw new IllegalArgumentException(
+                    "the reference '%s' means both version %d of subject '%s' and version %d of subject '%s'"
+                            .formatted(
+                                    first.name(),
+                                    first.version(),
+                                    first.subject(),
+                                    second.version(),
+                                    second.subject()));
+        }
 
         void addAll(List<Reference> references, int depth) {
             for (Reference reference : references) {
-                if (!names.add(reference.name())) {
-                    continue;
+                if (added.add(reference.name())) {
+                    requireLimits(depth);
+                    StoredSchema schema =
+                            schemaOf(Objects.requireNonNull(byName.get(reference.name())));
+                    addAll(schema.references(), depth + 1);
+                    texts.put(reference.name(), schema.text());
                 }
-                StoredSchema schema = catalog.schema(referenced(reference, true).id());
-                characters += schema.definition().length();
-                if (depth >= MAX_REFERENCE_DEPTH
-                        || names.size() > MAX_REFERENCES
-                        || characters > MAX_REFERENCED_CHARACTERS) {
-                    throw new IllegalArgumentException(
-                            "a schema may use at most %d others, %d levels deep and with %d MB in all"
-                                    .formatted(
-                                            MAX_REFERENCES,
-                                            MAX_REFERENCE_DEPTH,
-                                            MAX_REFERENCED_CHARACTERS >> 20));
-                }
-                addAll(schema.references(), depth + 1);
-                texts.put(reference.name(), schema.text());
+            }
+        }
+
+        private StoredSchema schemaOf(Reference reference) {
+            return catalog.schema(referenced(reference, true).id());
+        }
+
+        private void requireLimits(int depth) {
+            if (depth >= MAX_REFERENCE_DEPTH
+                    || resolved.size() > MAX_REFERENCES
+                    || characters > MAX_REFERENCED_CHARACTERS) {
+                throw new IllegalArgumentException(
+                        "a schema may use at most %d others, %d levels deep and with %d MB in all"
+                                .formatted(
+                                        MAX_REFERENCES,
+                                        MAX_REFERENCE_DEPTH,
+                                        MAX_REFERENCED_CHARACTERS >> 20));
             }
         }
     }

@@ -6,9 +6,10 @@ package io.mortise.tests.process;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Stream;
 
-/** Reads the CPU time of a JVM's live threads from Linux's scheduler. */
+/** Reads the CPU time of a JVM's threads from Linux's scheduler. */
 public final class ProcessCpu {
     private ProcessCpu() {}
 
@@ -17,7 +18,14 @@ public final class ProcessCpu {
         return nanos(pid, true);
     }
 
-    /** Returns the nanoseconds of all other threads. */
+    /** Like {@link #workNanos}, but with the threads that have ended, and only to about 10 ms. */
+    public static long totalWorkNanos(long pid) throws IOException {
+        Duration total =
+                ProcessHandle.of(pid).orElseThrow().info().totalCpuDuration().orElseThrow();
+        return total.toNanos() - compilerNanos(pid);
+    }
+
+    /** Returns the nanoseconds of all other live threads. */
     public static long workNanos(long pid) throws IOException {
         return nanos(pid, false);
     }

@@ -38,7 +38,7 @@ import java.util.Random;
 @Tag("deep")
 class RegistryLoadTest {
     private static final int ROUNDS = 7;
-    private static final int WARM_UP_ROUNDS = 3;
+    private static final int WARM_UP_ROUNDS = 8;
     private static final int LOOK_UPS = 5_000;
     private static final int BATCH_RECORDS = 150;
     private static final int REQUEST_BATCHES = 8;
@@ -64,7 +64,7 @@ class RegistryLoadTest {
 
         /** Returns the microseconds of CPU for a look-up of a random id. */
         double lookUp(Random random) throws Exception {
-            long before = ProcessCpu.workNanos(pid);
+            long before = ProcessCpu.totalWorkNanos(pid);
             for (int i = 0; i < LOOK_UPS; i++) {
                 int index = random.nextInt(ids.size());
                 URI uri =
@@ -80,7 +80,7 @@ class RegistryLoadTest {
                     assertThat(new String(in.readAllBytes(), UTF_8)).contains("R" + index);
                 }
             }
-            return (ProcessCpu.workNanos(pid) - before) / 1e3 / LOOK_UPS;
+            return (ProcessCpu.totalWorkNanos(pid) - before) / 1e3 / LOOK_UPS;
         }
     }
 

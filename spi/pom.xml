@@ -19,7 +19,7 @@
 
     <properties>
         <!-- What the SPI is compared with; renewed by .ci/baseline. -->
-        <spi.baseline>0.10.0-d</spi.baseline>
+        <spi.baseline>0.10.0-e</spi.baseline>
         <spi.unstable>io.mortise.spi.(admin|tiered|trace)</spi.unstable>
     </properties>
 

@@ -5,7 +5,7 @@
  * the names of the headers that carry the message properties of other protocols.
  */
 @NullMarked
-@Version("1.4.0")
+@Version("1.5.0")
 @Export
 package io.mortise.spi.record;
 

@@ -173,6 +173,11 @@ public abstract class Dialect {
     /** Returns true if the row's data caused the failure, so other rows may still be written. */
     public abstract boolean rowAtFault(SQLException failure);
 
+    /** Returns true if a failure usually means a missing privilege or an unsuitable table. */
+    public boolean needsOperator(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).startsWith("42");
+    }
+
     /**
      * Returns a message for users that explains why the database rejected a row.
      *

@@ -343,10 +343,20 @@ final class PostgreSql extends Dialect {
      * constraint, and the message depends on the server's language.
      */
     private static boolean lacksPartition(SQLException failure) {
+        return isRaisedBy("ExecFindPartition", failure);
+    }
+
+    /** A policy of row-level security refuses a row with the SQLSTATE of a missing privilege. */
+    @Override
+    public boolean needsOperator(SQLException failure) {
+        return super.needsOperator(failure) && !isRaisedBy("ExecWithCheckOptions", failure);
+    }
+
+    private static boolean isRaisedBy(String routine, SQLException failure) {
         for (SQLException next = failure; next != null; next = next.getNextException()) {
             if (next instanceof PSQLException server
                     && server.getServerErrorMessage() != null
-                    && "ExecFindPartition".equals(server.getServerErrorMessage().getRoutine())) {
+                    && routine.equals(server.getServerErrorMessage().getRoutine())) {
                 return true;
             }
         }

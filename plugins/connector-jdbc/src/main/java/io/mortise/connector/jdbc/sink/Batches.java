@@ -11,18 +11,16 @@ import io.mortise.connector.jdbc.mapping.SinkSettings;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
 import io.mortise.spi.connector.SinkTask.Rejections;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,13 +34,13 @@ import java.util.Set;
  * change commits the open transaction.
  */
 final class Batches {
-    private static final Logger LOG = LoggerFactory.getLogger(Batches.class);
 
     private final Database database;
     private final Connection connection;
     private final SinkSettings settings;
     private final Tables tables;
     private final RowWriter writer;
+    private final RefusedRows refusedRows;
     private final Positions positions;
     private final FieldTypes.Reader types = new FieldTypes.Reader();
 
@@ -57,6 +55,7 @@ final class Batches {
         this.settings = settings;
         this.tables = tables;
         this.writer = writer;
+        this.refusedRows = new RefusedRows(database, writer, settings.tolerateBadRecords());
         this.positions = positions;
     }
 
@@ -67,7 +66,7 @@ final class Batches {
      *     records before it are committed
      */
     void write(List<SinkRecord> records, Rejections rejections)
-            throws SQLException, RejectedRecordException {
+            throws SQLException, RetriableException, RejectedRecordException {
         Set<String> renewed = new HashSet<>();
         int from = 0;
         while (from < records.size()) {
@@ -157,7 +156,7 @@ final class Batches {
             }
         }
 
-        void write() throws SQLException {
+        void write() throws SQLException, RetriableException {
             database.markTransaction();
             boolean deferred = rows.stream().anyMatch(row -> row.shape().table().deferred());
             try {
@@ -166,44 +165,13 @@ final class Batches {
                     database.dialect().checkDeferred(connection);
                 }
             } catch (SQLException e) {
-                if (!database.dialect().rowAtFault(e)) {
+                if (rows.isEmpty() || !refusedRows.mayBeCausedByRows(e)) {
                     throw e;
                 }
-                connection.rollback();
-                database.markTransaction();
-                if (deferred) {
-                    database.dialect().checkDeferred(connection);
-                }
-                boolean all = bisect(rows);
-                LOG.debug("Bisected a batch to find the rejected rows; reached its end: {}", all);
+                refusedRows
+                        .writeOthers(rows, deferred)
+                        .forEach(it -> reject(it.source(), it.why()));
             }
-        }
-
-        /**
-         * Writes rows, bisecting them to find those that the database rejects.
-         *
-         * @return false if a row was rejected and errors are not tolerated; no later row is written
-         */
-        private boolean bisect(List<Row> some) throws SQLException {
-            Savepoint start = connection.setSavepoint();
-            try {
-                writer.write(some);
-                connection.releaseSavepoint(start);
-                return true;
-            } catch (SQLException e) {
-                if (!database.dialect().rowAtFault(e)) {
-                    throw e;
-                }
-                connection.rollback(start);
-                if (some.size() == 1) {
-                    Row row = some.getFirst();
-                    boolean upsert = !row.shape().delete() && !row.shape().keys().isEmpty();
-                    reject(row.source(), database.dialect().refusal(e, upsert));
-                    return settings.tolerateBadRecords();
-                }
-            }
-            int half = some.size() / 2;
-            return bisect(some.subList(0, half)) && bisect(some.subList(half, some.size()));
         }
 
         void commit(Rejections rejections) throws SQLException, RejectedRecordException {

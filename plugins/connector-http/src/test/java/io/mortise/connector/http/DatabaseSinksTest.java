@@ -320,6 +320,15 @@ class DatabaseSinksTest {
                     Float64                  | "-1.5e3"         | false
                     Nullable(Float64)        | null             | false
                     Nullable(Decimal(9, 2))  | ""               | true
+                    Decimal(9, 2)            | 1.239            | true
+                    Decimal(9, 2)            | "1.239"          | true
+                    Decimal(9, 2)            | -1234567.8900    | false
+                    Decimal(9, 2)            | 12345678         | true
+                    Decimal(9, 2)            | 125e-2           | false
+                    Decimal(9, 2)            | 1e-3             | true
+                    Decimal(9, 2)            | "1e2147483647"   | true
+                    Decimal(2, 2)            | 0.000            | false
+                    Array(Decimal(38, 0))    | [1, 0.5]         | true
                     String                   | null             | true
                     Array(Float32)           | [1, null]        | true
                     Array(Nullable(Float32)) | [1, null]        | false

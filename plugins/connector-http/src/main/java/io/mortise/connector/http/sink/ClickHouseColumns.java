@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -30,6 +31,9 @@ final class ClickHouseColumns {
 
     /** More than the digits of a 256-bit integer. */
     private static final int MAX_INTEGER_LENGTH = 80;
+
+    /** Limits the time to parse a decimal. A column has at most 76 digits. */
+    private static final int MAX_DECIMAL_LENGTH = 1_000;
 
     private static final Pattern UUID =
             Pattern.compile("\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
@@ -163,7 +167,12 @@ final class ClickHouseColumns {
         }
         return switch (type.name()) {
             case "Float32", "BFloat16" -> it -> isNumber(it, /* single= */ true);
-            case "Float64", "Decimal" -> it -> isNumber(it, /* single= */ false);
+            case "Float64" -> it -> isNumber(it, /* single= */ false);
+            case "Decimal" -> {
+                int precision = Integer.parseInt(type.arguments().getFirst());
+                int scale = Integer.parseInt(type.arguments().getLast());
+                yield it -> isDecimal(it.getText(), precision, scale);
+            }
             default -> Objects.<Check>requireNonNullElse(textCheck(type), ClickHouseColumns::skip);
         };
     }
@@ -176,6 +185,21 @@ final class ClickHouseColumns {
         Matcher text = NUMBER.matcher(value.getText());
         return text.matches()
                 && (text.group(1) == null || isWithin(Double.parseDouble(text.group(1)), single));
+    }
+
+    /** The server would cut off the digits for which the column has no room. */
+    private static boolean isDecimal(String text, int precision, int scale) {
+        if (text.length() > MAX_DECIMAL_LENGTH || !NUMBER.matcher(text).matches()) {
+            return false;
+        }
+        try {
+            BigDecimal value = new BigDecimal(text).stripTrailingZeros();
+            return value.signum() == 0
+                    || (value.scale() <= scale
+                            && (long) value.precision() - value.scale() <= precision - scale);
+        } catch (NumberFormatException | ArithmeticException _) {
+            return false;
+        }
     }
 
     private static boolean isWithin(double number, boolean single) {
@@ -307,6 +331,9 @@ final class ClickHouseColumns {
     }
 
     private static String hint(Column column) {
+        if (column.type().equals("Decimal")) {
+            return ": write a number with no more digits than the column stores";
+        }
         return column.type().startsWith("DateTime")
                 ? ": write ISO 8601 text, or a number in the column's unit that gives a time from"
                         + " 1973 on"

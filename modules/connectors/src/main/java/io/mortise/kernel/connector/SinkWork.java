@@ -242,6 +242,7 @@ final class SinkWork implements TaskThread.Work {
             opened.add(partitions, positions, null);
             opened.startAt(partialWrites);
             accounting.discardBuffered();
+            conversion.buffered().clear();
             progress.reads(opened.all());
             context.reads(opened.all());
             thread.running();
@@ -469,8 +470,10 @@ final class SinkWork implements TaskThread.Work {
         Map<SinkPartition, Long> safe = flush(task::flush, following, null);
         if (safe == null) {
             accounting.stored(inDoubt);
+            conversion.buffered().clear();
         } else {
             accounting.buffered(inDoubt);
+            conversion.buffered().add(inDoubt);
         }
         inDoubt = List.of();
         boolean moved = settle(safe);
@@ -505,14 +508,7 @@ final class SinkWork implements TaskThread.Work {
 
     private void put(List<SinkRecord> records) throws Exception {
         try {
-            thread.call(
-                    () -> {
-                        if (exportLimits != null) {
-                            exportLimits.beforeExport(records);
-                        }
-                        conversion.put(task, records, accounting);
-                        return true;
-                    });
+            convertAndPut(records);
         } catch (PartialWriteException e) {
             partialWrites++;
             if (settleBefore(e.firstUnwritten(), records)) {
@@ -534,6 +530,24 @@ final class SinkWork implements TaskThread.Work {
                             + e.rejected().why()
                             + " (errors.tolerance is none; correct the cause, then restart the"
                             + " connector)");
+        }
+    }
+
+    private void convertAndPut(List<SinkRecord> records) throws Exception {
+        try {
+            thread.call(
+                    () -> {
+                        if (exportLimits != null) {
+                            exportLimits.beforeExport(records);
+                        }
+                        conversion.put(task, records, accounting);
+                        return true;
+                    });
+        } finally {
+            Map<SinkPartition, Long> durable = conversion.buffered().takeDurable();
+            if (!durable.isEmpty()) {
+                settle(durable);
+            }
         }
     }
 

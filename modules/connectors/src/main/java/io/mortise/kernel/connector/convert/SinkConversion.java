@@ -23,6 +23,7 @@ import java.util.Map;
 public final class SinkConversion {
     private final Conversion conversion;
     private final boolean tolerant;
+    private final BufferedRecords buffered = new BufferedRecords();
 
     /**
      * Creates the conversion of one task.
@@ -32,6 +33,11 @@ public final class SinkConversion {
     public SinkConversion(Conversion conversion, boolean tolerant) {
         this.conversion = conversion;
         this.tolerant = tolerant;
+    }
+
+    /** Returns the earlier batches that {@link #put} lets the task finish if a conversion fails. */
+    public BufferedRecords buffered() {
+        return buffered;
     }
 
     /**
@@ -52,23 +58,32 @@ public final class SinkConversion {
         IdentityHashMap<SinkRecord, SinkRecord> originals = new IdentityHashMap<>();
         Map<Stage, List<RejectedRecord>> invalid = new EnumMap<>(Stage.class);
         RejectedRecord stopped = null;
-        for (SinkRecord record : records) {
-            try {
-                SinkRecord made = conversion.toSink(record);
-                if (made != null) {
-                    converted.add(made);
-                    originals.put(made, record);
+        try {
+            for (SinkRecord record : records) {
+                try {
+                    SinkRecord made = conversion.toSink(record);
+                    if (made != null) {
+                        converted.add(made);
+                        originals.put(made, record);
+                    }
+                } catch (RecordConversionException e) {
+                    var rejected = new RejectedRecord(record, String.valueOf(e.getMessage()));
+                    if (!tolerant) {
+                        stopped = rejected;
+                        break;
+                    }
+                    invalid.computeIfAbsent(e.stage(), first -> new ArrayList<>()).add(rejected);
                 }
-            } catch (RecordConversionException e) {
-                var rejected = new RejectedRecord(record, String.valueOf(e.getMessage()));
-                if (!tolerant) {
-                    stopped = rejected;
-                    break;
-                }
-                invalid.computeIfAbsent(e.stage(), first -> new ArrayList<>()).add(rejected);
             }
+            invalid.forEach(rejections::add);
+        } catch (
+                RuntimeException
+                        failure) { // A schema registry or the dead letters are unavailable.
+            if (!buffered.isEmpty()) {
+                buffered.finish(task);
+            }
+            throw failure;
         }
-        invalid.forEach(rejections::add);
         if (!converted.isEmpty()) {
             put(task, converted, rejections, originals);
         }
@@ -103,8 +118,8 @@ public final class SinkConversion {
         return new RejectedRecord(source, rejected.why());
     }
 
-    private static void stop(SinkTask task, RejectedRecord invalid) throws Exception {
-        if (task.flush() == null || task.finish() == null) {
+    private void stop(SinkTask task, RejectedRecord invalid) throws Exception {
+        if (buffered.finish(task)) {
             throw new RejectedRecordException(invalid);
         }
         SinkRecord record = invalid.source();

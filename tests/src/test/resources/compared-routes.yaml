@@ -95,7 +95,7 @@
   plugin: connector-kafka-connect
   entry: camel-aws-lambda
   server: MOCK_LAMBDA
-  settings: {<<: *aws, type: aws-lambda-sink, function: NAME}
+  settings: {<<: *aws, type: aws-lambda-sink, function: NAME, errors.loss.accepted: true}
   values:
     valid: ['{"text": "°€😀 ${body}"}']
     invalid: ['{"text": "fail"}']

@@ -152,7 +152,7 @@ class KameletStartsTest {
                 throws Exception {
             Map<String, Object> settings = new HashMap<>(given);
             settings.remove(ERROR);
-            settings.putAll(Map.of("type", type, "topics", topic));
+            settings.putAll(Map.of("type", type, "topics", topic, "errors.loss.accepted", true));
             if (settings.containsKey("serviceAccountKey")) {
                 settings.put("serviceAccountKey", googleKey());
             }

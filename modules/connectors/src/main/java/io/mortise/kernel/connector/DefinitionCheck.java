@@ -15,6 +15,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.connector.Connector;
+import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.LinkConnector;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
@@ -68,10 +69,30 @@ final class DefinitionCheck {
                         plugin.context(),
                         sound.settings().redaction(),
                         () -> topicFaults(sound.connector(), definition, sound.settings())));
+        faults.addAll(
+                PluginCall.call(
+                        plugin.context(),
+                        sound.settings().redaction(),
+                        () -> guaranteeFaults(sound.connector(), sound.settings())));
         if (!faults.isEmpty()) {
             throw refused(definition, faults);
         }
         return sound;
+    }
+
+    /**
+     * A stored connector is not checked again at its start, so that an upgrade does not stop it.
+     */
+    private static List<SettingFault> guaranteeFaults(
+            Connector connector, ConnectorSettings.Checked checked) {
+        return connector.guarantee(checked.connector()) != Guarantee.NONE
+                        || checked.broker().flag(ConnectorSettings.LOSS_ACCEPTED)
+                ? List.of()
+                : List.of(
+                        new SettingFault(
+                                ConnectorSettings.LOSS_ACCEPTED,
+                                "must be true, because this connector has no guarantee: it may lose"
+                                        + " or repeat records without an error"));
     }
 
     /**
@@ -154,6 +175,7 @@ final class DefinitionCheck {
                     if (faults.isEmpty()) {
                         faults.addAll(conversionFaults(plugin, connector, checked));
                         faults.addAll(topicFaults(connector, definition, checked));
+                        faults.addAll(guaranteeFaults(connector, checked));
                     }
                     return faults;
                 });

@@ -5,6 +5,7 @@ package io.mortise.kernel.connector;
 import io.mortise.kernel.connector.ConnectorStatus.State;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Remedy;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -28,6 +30,9 @@ import java.util.function.Consumer;
  */
 public final class RunningConnectors implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningConnectors.class);
+
+    /** The connector's own policy is unknown until its plugin has checked the settings. */
+    private static final RetryPolicy START_RETRIES = new RetryPolicy(-1, 30_000);
 
     private final Scheduler scheduler;
     private final Maker maker;
@@ -41,7 +46,8 @@ public final class RunningConnectors implements AutoCloseable {
          *
          * @param anew restarts all tasks asynchronously
          * @return the tasks, or null if the connector should not run
-         * @throws RefusedException if the connector cannot run as defined
+         * @throws RefusedException if the connector cannot run as defined. A refusal that may pass,
+         *     such as the timeout of a call into the plugin, is retried
          */
         @Nullable ConnectorTasks tasks(String name, Runnable anew);
     }
@@ -51,8 +57,11 @@ public final class RunningConnectors implements AutoCloseable {
         private final ReentrantLock lock = new ReentrantLock();
         private volatile @Nullable ConnectorTasks tasks;
 
-        /** A user-readable reason why the tasks could not be started, or null. */
-        private volatile @Nullable String fault;
+        /** The status with the reason why the tasks could not be started, or null. */
+        private volatile @Nullable ConnectorStatus fault;
+
+        /** The number of consecutive starts that were refused for now. Guarded by {@link #lock}. */
+        private int postponedStarts;
 
         /** The generation of the tasks, unique across all connectors. Guarded by {@link #lock}. */
         private long life;
@@ -164,10 +173,17 @@ public final class RunningConnectors implements AutoCloseable {
         slot.fault = null;
         long life = lives.incrementAndGet();
         slot.life = life;
+        int postponedStarts = slot.postponedStarts;
+        slot.postponedStarts = 0;
         try {
             slot.tasks = maker.tasks(name, () -> scheduler.execute(() -> renewAfter(name, life)));
         } catch (RefusedException refused) {
-            fail(name, slot, refused.refusal().message());
+            if (refused.refusal().remedy() == Remedy.RETRY_LATER) {
+                slot.postponedStarts = postponedStarts + 1;
+                postpone(name, slot, refused.refusal().message());
+            } else {
+                fail(name, slot, refused.refusal().message());
+            }
         } catch (RuntimeException | LinkageError failed) {
             LOG.error(
                     "Connector {} cannot start because its plugin threw an exception.",
@@ -177,8 +193,16 @@ public final class RunningConnectors implements AutoCloseable {
         }
     }
 
+    private void postpone(String name, Slot slot, String reason) {
+        slot.fault = ConnectorStatus.idle(State.RETRYING, reason);
+        long millis = START_RETRIES.pauseMillis(slot.postponedStarts, 0);
+        LOG.warn("Connector {} cannot start yet, retrying in {} ms: {}", name, millis, reason);
+        long life = slot.life;
+        scheduler.schedule(() -> renewAfter(name, life), TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
     private static void fail(String name, Slot slot, String fault) {
-        slot.fault = fault;
+        slot.fault = ConnectorStatus.idle(State.FAILED, fault);
         LOG.error("Connector {} is FAILED: {}", name, fault);
     }
 
@@ -242,9 +266,9 @@ public final class RunningConnectors implements AutoCloseable {
         if (slot == null) {
             return null;
         }
-        String fault = slot.fault;
+        ConnectorStatus fault = slot.fault;
         if (fault != null) {
-            return ConnectorStatus.idle(State.FAILED, fault);
+            return fault;
         }
         ConnectorTasks tasks = slot.tasks;
         return tasks == null ? null : tasks.status();

@@ -40,6 +40,7 @@ public final class ConnectorSettings {
     public static final String TOPICS_WITHOUT_COPIES = "topics.without.copies";
     public static final String BATCH_RECORDS = "batch.max.records";
     public static final String BATCH_LINGER = "batch.linger.ms";
+    public static final String LOSS_ACCEPTED = "errors.loss.accepted";
     public static final String TOLERANCE = "errors.tolerance";
     public static final String RETRY_TIMEOUT = "errors.retry.timeout";
     public static final String RETRY_DELAY = "errors.retry.delay.max.ms";
@@ -78,6 +79,12 @@ public final class ConnectorSettings {
                                     "topic that keeps records that cannot be carried; it is created"
                                             + " if it does not exist")
                             .onlyIf(TOLERANCE + "=all")
+                            .in(ERRORS),
+                    Setting.flag(
+                                    LOSS_ACCEPTED,
+                                    "confirms that records may be lost or repeated; required for a"
+                                            + " connector whose guarantee is NONE")
+                            .orElse("false")
                             .in(ERRORS));
 
     private static final List<Setting> SINKS =

@@ -85,6 +85,16 @@ public interface SourceTask extends AutoCloseable {
     }
 
     /**
+     * Returns the source partitions that no longer exist, so that the broker deletes their
+     * positions. Called after {@link #positions}, and committed together with its result.
+     *
+     * @since 1.6
+     */
+    default List<String> removedPartitions() {
+        return List.of();
+    }
+
+    /**
      * Returns the reasons why the task's topics may differ from the external system, each with its
      * remedy. Called before each {@link #start} and after each {@link #poll}. For as long as a
      * reason is returned, the broker shows it in the status and raises an alarm for it.

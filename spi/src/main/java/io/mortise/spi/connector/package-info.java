@@ -5,7 +5,7 @@
  * decoded form, so this package does not depend on Netty.
  */
 @NullMarked
-@Version("1.5.0")
+@Version("1.6.0")
 @Export
 package io.mortise.spi.connector;
 

@@ -145,12 +145,13 @@ final class SourceWork implements TaskThread.Work {
         misfits.forEach(rejected::add);
     }
 
-    /** Stores the source positions that advanced without records. */
+    /** Stores the source positions that advanced without records, and deletes the obsolete ones. */
     private boolean keepPositions() throws Exception {
-        Map<String, String> moved = new HashMap<>();
+        Map<String, @Nullable String> moved = new HashMap<>();
         for (SourcePosition position : task.positions()) {
             moved.put(position.partition(), position.offset());
         }
+        task.removedPartitions().forEach(partition -> moved.put(partition, null));
         if (!moved.isEmpty()) {
             var definition = group.definition();
             TaskGroup.await(group.backend().write(definition.name(), context.epoch(), moved));

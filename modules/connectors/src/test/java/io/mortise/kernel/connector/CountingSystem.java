@@ -49,6 +49,9 @@ class CountingSystem extends AbstractTestConnector implements ConnectorProvider,
     /** Told while there are no records. */
     volatile List<SourcePosition> idlePositions = List.of();
 
+    /** The partitions that are reported as removed while there are no records. */
+    volatile List<String> removedRows = List.of();
+
     /** The gaps that the next poll reports. */
     final Queue<InputGap> gaps = new ConcurrentLinkedQueue<>();
 
@@ -129,6 +132,11 @@ class CountingSystem extends AbstractTestConnector implements ConnectorProvider,
         @Override
         public List<SourcePosition> positions() {
             return idlePositions;
+        }
+
+        @Override
+        public List<String> removedPartitions() {
+            return removedRows;
         }
 
         @Override

@@ -79,6 +79,16 @@ class SourceRuntimeTest {
     }
 
     @Test
+    void deletesThePositionOfARemovedPartition() {
+        system.idlePositions = List.of(new SourcePosition("old", "1"));
+        run(3, "t", Map.of());
+        Await.until("both positions", () -> node.runtime.positions("c").size() == 2);
+        system.idlePositions = List.of();
+        system.removedRows = List.of("old");
+        Await.until("the deletion", () -> node.runtime.positions("c").equals(Map.of("row 0", "3")));
+    }
+
+    @Test
     void stopsAtAGapAndCommitsNothingBehindIt() {
         system.gaps.add(InputGap.ofOffsets("c", "row", 3, 5, "were deleted", "5"));
         run(10, "t", Map.of());

@@ -178,6 +178,7 @@ final class FileSourceTest extends SourceConnectorTck {
                     .containsExactly("1", "2", "1", "2", "3");
             assertThat(data.resolve("in/done/a.log")).hasContent("1\n2");
             assertThat(data.resolve("in/done").toFile().list()).hasSize(3);
+            assertThat(harness.positions()).isEmpty();
         }
     }
 

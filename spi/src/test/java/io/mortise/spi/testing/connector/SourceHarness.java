@@ -66,6 +66,10 @@ public final class SourceHarness extends TaskHarness {
         }
     }
 
+    void remove(String partition) {
+        positions.remove(partition);
+    }
+
     void commit(SourcePosition position) {
         positions.put(position.partition(), position.offset());
     }

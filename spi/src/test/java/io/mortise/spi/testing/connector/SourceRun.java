@@ -51,6 +51,7 @@ public final class SourceRun implements AutoCloseable {
         }
         if (records.isEmpty()) {
             harness.call("positions", task::positions).forEach(harness::commit);
+            harness.call("removedPartitions", task::removedPartitions).forEach(harness::remove);
         }
         return records;
     }

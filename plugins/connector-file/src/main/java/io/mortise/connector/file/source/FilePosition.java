@@ -24,7 +24,7 @@ record FilePosition(
         long bytes, String file, String checksum, @Nullable Long hash, long modifiedMillis) {
     private static final String CHECKSUM = " crc32=";
 
-    /** The stored position of a name whose file was moved away. The next file starts afresh. */
+    /** Marks a name whose file was moved away, until its position is deleted. */
     static final String MOVED = "moved";
 
     static FilePosition of(String offset) {

@@ -171,9 +171,25 @@ public final class FileSourceTask implements SourceTask {
 
     @Override
     public List<SourcePosition> positions() {
-        List<SourcePosition> moved = List.copyOf(unreportedPositions.values());
-        unreportedPositions.clear();
-        return moved;
+        List<SourcePosition> advanced =
+                unreportedPositions.values().stream().filter(it -> !isMoved(it)).toList();
+        unreportedPositions.values().removeIf(it -> !isMoved(it));
+        return advanced;
+    }
+
+    @Override
+    public List<String> removedPartitions() {
+        List<String> names =
+                unreportedPositions.values().stream()
+                        .filter(FileSourceTask::isMoved)
+                        .map(SourcePosition::partition)
+                        .toList();
+        names.forEach(unreportedPositions::remove);
+        return names;
+    }
+
+    private static boolean isMoved(SourcePosition position) {
+        return position.offset().equals(FilePosition.MOVED);
     }
 
     private List<SourceRecord> read() throws IOException {

@@ -25,7 +25,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Reads the shards of a stream in turn, each after its parents, so that the records of a partition
@@ -51,6 +53,7 @@ final class KinesisTask implements SourceTask {
     private final SequencedMap<String, ShardReader> readers = new LinkedHashMap<>();
 
     private final List<SourcePosition> moved = new ArrayList<>();
+    private final List<String> removed = new ArrayList<>();
     private final List<InputGap> gaps = new ArrayList<>();
     private @Nullable AwsClient client;
     private String prefix = "";
@@ -152,10 +155,10 @@ final class KinesisTask implements SourceTask {
             readers.clear();
             listed = new ShardPosition(created, nowMillis);
         }
-        List<String> ids = description.shards().stream().map(Shard::id).toList();
+        Set<String> ids = description.shards().stream().map(Shard::id).collect(Collectors.toSet());
         storeReaders();
         readers.keySet().retainAll(ids);
-        endExpiredShards(nowMillis, ids);
+        removeExpiredShards(nowMillis, ids);
         for (Shard shard : description.shards()) {
             String partition = prefix + shard.id();
             // All records of a new shard are later than the previous listing.
@@ -180,19 +183,25 @@ final class KinesisTask implements SourceTask {
         readers.forEach((id, reader) -> store(prefix + id, reader.position()));
     }
 
-    /** Reports the shards that Kinesis no longer lists, and that were not read to their end. */
-    private void endExpiredShards(long nowMillis, List<String> listed) {
-        for (Map.Entry<String, String> known : Map.copyOf(stored).entrySet()) {
-            String partition = known.getKey();
-            if (partition.startsWith(prefix)
-                    && !known.getValue().equals(ShardPosition.END_TEXT)
-                    && !listed.contains(partition.substring(prefix.length()))) {
+    /**
+     * Removes the positions of an earlier stream of this name, and of the shards that Kinesis no
+     * longer lists. Such a shard is a gap unless it was read to its end.
+     */
+    private void removeExpiredShards(long nowMillis, Set<String> listed) {
+        for (String partition : List.copyOf(stored.keySet())) {
+            boolean ofThisStream = partition.startsWith(prefix);
+            if (!partition.startsWith(name + "/")
+                    || (ofThisStream && listed.contains(partition.substring(prefix.length())))) {
+                continue;
+            }
+            String position = requireNonNull(stored.remove(partition));
+            removed.add(partition);
+            if (ofThisStream && !position.equals(ShardPosition.END_TEXT)) {
                 gaps.add(
                         expired(
                                 partition,
-                                ShardPosition.parse(partition, known.getValue(), nowMillis),
+                                ShardPosition.parse(partition, position, nowMillis),
                                 ShardPosition.END_TEXT));
-                store(partition, ShardPosition.END);
             }
         }
     }
@@ -231,12 +240,20 @@ final class KinesisTask implements SourceTask {
     }
 
     @Override
+    public List<String> removedPartitions() {
+        List<String> partitions = List.copyOf(removed);
+        removed.clear();
+        return partitions;
+    }
+
+    @Override
     public void stop() {
         try (AwsClient _ = client) {
             client = null;
             stored.clear();
             readers.clear();
             moved.clear();
+            removed.clear();
             gaps.clear();
         }
     }

@@ -120,6 +120,7 @@ class KinesisSourceTest extends SourceConnectorTck {
             stream.expireShard("a");
             stream.put("d", "6");
             assertThat(bring(harness, 1_505)).hasSize(1_505).isSorted();
+            assertThat(harness.positions()).doesNotContainKey(SHARD).hasSize(4);
         }
     }
 
@@ -147,6 +148,7 @@ class KinesisSourceTest extends SourceConnectorTck {
         try (SourceHarness harness = harness("all")) {
             readOneAndLose(harness, lost);
             assertThat(bring(harness, 2)).containsExactly("read", "later");
+            assertThat(harness.positions()).as("the stream and its only shard").hasSize(2);
         }
     }
 

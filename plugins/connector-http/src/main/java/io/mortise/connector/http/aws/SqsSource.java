@@ -20,6 +20,8 @@ public final class SqsSource implements SourceConnector {
     static final String QUEUE = "queue.url";
     static final String VISIBILITY = "visibility.timeout.seconds";
 
+    private final UnstoredPolls unstored = new UnstoredPolls();
+
     @Override
     public String name() {
         return "sqs";
@@ -72,7 +74,7 @@ public final class SqsSource implements SourceConnector {
 
     @Override
     public SourceTask task(TaskContext context) {
-        return new SqsTask(context);
+        return new SqsTask(context, unstored);
     }
 
     @Override

@@ -7,7 +7,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
@@ -27,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Receives messages, and deletes them when the broker has stored them. SQS delivers all others
- * again after their visibility timeout, so the task needs no position.
+ * again after their visibility timeout, so the position only serves to find gaps.
  */
 final class SqsTask implements SourceTask {
     /** The limit of SQS for the messages of one request. */
@@ -44,9 +46,15 @@ final class SqsTask implements SourceTask {
     /** The receipt handles of the last poll by message id. Only the newest handle is valid. */
     private final Map<String, String> receipts = new LinkedHashMap<>();
 
+    private final UnstoredPolls unstored;
     private @Nullable AwsClient client;
+    private @Nullable SqsRetention retention;
 
-    SqsTask(TaskContext context) {
+    /** The gap that the last poll has found, or null. */
+    private @Nullable InputGap gap;
+
+    SqsTask(TaskContext context, UnstoredPolls unstored) {
+        this.unstored = unstored;
         this.context = context;
         this.queue = context.settings().text(SqsSource.QUEUE);
     }
@@ -54,19 +62,64 @@ final class SqsTask implements SourceTask {
     @Override
     public void start(Map<String, String> positions) {
         client = new AwsClient(context, AwsClient.Service.SQS);
+        retention = new SqsRetention(context, client, positions);
     }
 
     @Override
     public List<SourceRecord> poll() throws Exception {
-        Clock clock = context.plugin().clock();
-        long startNanos = clock.nanoTime();
+        release();
+        gap = retention().check();
+        if (gap != null || retention().isPositionDue()) {
+            return List.of(); // The broker stores a position only after an empty poll.
+        }
+        long startNanos = context.plugin().clock().nanoTime();
+        long visibilityNanos =
+                TimeUnit.SECONDS.toNanos(context.settings().integer(SqsSource.VISIBILITY));
+        if (unstored.hasOlderThan(context, startNanos - visibilityNanos / 2)) {
+            return List.of();
+        }
+        List<SourceRecord> records = receiveAll(startNanos);
+        if (!records.isEmpty()) {
+            unstored.add(this, context, startNanos);
+        }
+        return records;
+    }
+
+    private SqsRetention retention() {
+        return requireNonNull(retention, "not started");
+    }
+
+    private void release() {
         receipts.clear();
+        unstored.remove(this);
+    }
+
+    @Override
+    public List<InputGap> gaps() {
+        return gap == null ? List.of() : List.of(gap);
+    }
+
+    @Override
+    public List<SourcePosition> positions() {
+        return retention().takePosition();
+    }
+
+    private List<SourceRecord> receiveAll(long startNanos) throws Exception {
+        Clock clock = context.plugin().clock();
         List<SourceRecord> records = new ArrayList<>();
         long bytes = 0;
         JsonNode messages;
         do {
-            // Without a wait, SQS asks only some of its servers.
-            messages = receive(records.isEmpty() ? 1 : 0);
+            try {
+                // Without a wait, SQS asks only some of its servers.
+                messages = receive(records.isEmpty() ? 1 : 0);
+            } catch (RetriableException e) {
+                if (records.isEmpty()) {
+                    throw e;
+                }
+                break; // Dropping the received messages would waste one of their deliveries.
+            }
+            retention().polled();
             for (JsonNode message : messages) {
                 SourceRecord record = record(message);
                 String receipt = message.required("ReceiptHandle").asText();
@@ -137,10 +190,11 @@ final class SqsTask implements SourceTask {
     @Override
     public void committed(List<SourceRecord> records) throws Exception {
         List<Map<String, String>> entries = new ArrayList<>();
-        for (String receipt : receipts.values()) {
+        // The broker stores only the start of a poll if it stops at a rejected record.
+        for (String receipt : List.copyOf(receipts.values()).subList(0, records.size())) {
             entries.add(Map.of("Id", Integer.toString(entries.size()), "ReceiptHandle", receipt));
         }
-        receipts.clear();
+        release();
         String problem = null;
         for (int from = 0; from < entries.size(); from += REQUEST_MESSAGES) {
             var batch = entries.subList(from, Math.min(entries.size(), from + REQUEST_MESSAGES));
@@ -166,7 +220,8 @@ final class SqsTask implements SourceTask {
     public void stop() {
         try (AwsClient _ = client) {
             client = null;
-            receipts.clear();
+            retention = null;
+            release();
         }
     }
 

@@ -22,6 +22,7 @@ final class MockSqs extends MockService {
     private final Map<String, Map<String, Object>> messages = new LinkedHashMap<>();
     private final Map<String, Long> hiddenUntilNanos = new HashMap<>();
     private int sent;
+    private int deliveries;
     private boolean failsDeletion;
 
     MockSqs() throws IOException {}
@@ -48,6 +49,11 @@ final class MockSqs extends MockService {
         messages.put(id, message);
     }
 
+    /** Returns the sum of the receive counts of all messages. */
+    synchronized int deliveries() {
+        return deliveries;
+    }
+
     synchronized int size() {
         return messages.size();
     }
@@ -60,7 +66,8 @@ final class MockSqs extends MockService {
     @Override
     Object answer(String action, JsonNode request) {
         return switch (action) {
-            case "GetQueueAttributes" -> Map.of();
+            case "GetQueueAttributes" ->
+                    Map.of("Attributes", Map.of("MessageRetentionPeriod", "3600"));
             case "ReceiveMessage" -> Map.of("Messages", receive(request));
             case "DeleteMessageBatch" -> Map.of("Failed", delete(request));
             default -> throw new IllegalArgumentException(action);
@@ -78,6 +85,7 @@ final class MockSqs extends MockService {
             if (now - hiddenUntilNanos.getOrDefault(message.getKey(), now) >= 0) {
                 hiddenUntilNanos.put(message.getKey(), until);
                 received.add(message.getValue());
+                deliveries++;
             }
         }
         return received;

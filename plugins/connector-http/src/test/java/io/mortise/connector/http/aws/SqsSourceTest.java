@@ -8,10 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.connector.SourceTask;
+import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
 import io.mortise.spi.testing.connector.SourceHarness;
@@ -20,9 +24,12 @@ import io.mortise.spi.testing.connector.SourceRun;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -82,7 +89,7 @@ class SqsSourceTest extends SourceConnectorTck {
                                                 new byte[] {0, -1}))));
         try (var harness = new SourceHarness(connector(), "move", settings());
                 SourceRun run = harness.task()) {
-            run.start();
+            start(run);
             List<SourceRecord> records = run.poll();
             assertThat(queue.size()).isOne();
             run.committed(records);
@@ -102,7 +109,7 @@ class SqsSourceTest extends SourceConnectorTck {
     void faultsAreReported() throws Exception {
         try (var harness = new SourceHarness(connector(), "move", settings());
                 SourceRun run = harness.task()) {
-            run.start();
+            start(run);
             give(List.of(1L, 2L));
             queue.failOneDeletion();
             assertThatThrownBy(() -> run.committed(run.poll()))
@@ -117,6 +124,104 @@ class SqsSourceTest extends SourceConnectorTck {
 
             queue.failOnce("ReceiveMessage", "QueueDoesNotExist");
             assertThatThrownBy(run::poll).isInstanceOf(RefusedException.class);
+        }
+    }
+
+    /** Starts a new connector, whose first poll only stores its position. */
+    private static void start(SourceRun run) throws Exception {
+        run.start();
+        assertThat(run.poll()).isEmpty();
+    }
+
+    @Test
+    void messagesFromARejectedOneOnAreNotDeleted() throws Exception {
+        give(List.of(1L, 2L, 3L));
+        try (var harness = new SourceHarness(connector(), "move", settings());
+                SourceRun run = harness.task()) {
+            start(run);
+            run.committed(run.poll().subList(0, 1));
+            assertThat(queue.size()).isEqualTo(2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, 59, false", "none, 61, true", "all, 61, false"})
+    void pauseBeyondTheRetentionIsAGap(String tolerance, int minutes, boolean fails)
+            throws Exception {
+        Map<String, String> settings = settings();
+        settings.put("errors.tolerance", tolerance);
+        long startMillis =
+                System.currentTimeMillis() - 2_000; // The server's time has whole seconds.
+        give(List.of(1L));
+        try (var harness = new SourceHarness(connector(), "move", settings);
+                SourceRun run = harness.task()) {
+            harness.setPosition("orders", Long.toString(startMillis - minutes * 60_000L));
+            if (fails) {
+                assertThatThrownBy(() -> run.bring(_ -> true))
+                        .isInstanceOf(RefusedException.class)
+                        .hasMessageContainingAll("3600 s", "positions move --set orders=now");
+                assertThat(queue.deliveries()).isZero();
+                run.stop();
+                harness.setPosition("orders", "now");
+            }
+            run.bring(records -> records.size() == 1);
+            assertThat(harness.positions().get("orders")).asLong().isGreaterThan(startMillis);
+        }
+    }
+
+    @Test
+    void otherTasksWaitWhileTheBrokerDoesNotStoreAPoll() throws Exception {
+        give(List.of(1L));
+        try (var harness = new SourceHarness(new OneGeneration(), "move", settings());
+                SourceRun blocked = harness.task();
+                SourceRun other = harness.task()) {
+            start(blocked);
+            other.start();
+            List<SourceRecord> held = blocked.poll();
+            Thread.sleep(3_100); // the visibility timeout
+            assertThat(other.poll()).isEmpty();
+            assertThat(queue.deliveries()).isOne();
+
+            blocked.committed(held);
+            give(List.of(2L));
+            assertThat(other.poll()).hasSize(1);
+        }
+    }
+
+    /** Gives all tasks the same epoch, as the broker does with {@code tasks.max}. */
+    private static final class OneGeneration implements SourceConnector {
+        private final SqsSource source = new SqsSource();
+        private final List<TaskContext> contexts = new ArrayList<>();
+
+        @Override
+        public SourceTask task(TaskContext context) {
+            contexts.add(context);
+            return source.task(contexts.getFirst());
+        }
+
+        @Override
+        public String name() {
+            return source.name();
+        }
+
+        @Override
+        public String description() {
+            return source.description();
+        }
+
+        @Override
+        public List<Setting> settings() {
+            return source.settings();
+        }
+
+        @Override
+        public void test(TaskContext context) throws Exception {
+            source.test(context);
+        }
+
+        @Override
+        public Guarantee guarantee(Settings settings) {
+            return source.guarantee(settings);
         }
     }
 

@@ -126,6 +126,15 @@ final class MotoSystem extends HttpApiSystem {
                 Map.of("Rule", "all", "EventBusName", place, "Targets", List.of(queue)));
     }
 
+    void deleteBus(String place) throws Exception {
+        call(
+                "events",
+                "RemoveTargets",
+                Map.of("Rule", "all", "EventBusName", place, "Ids", List.of("queue")));
+        call("events", "DeleteRule", Map.of("Name", "all", "EventBusName", place));
+        call("events", "DeleteEventBus", Map.of("Name", place));
+    }
+
     @Override
     public void write(String place, List<String> values) throws Exception {
         for (String value : values) {

@@ -187,6 +187,11 @@ final class Pipeline {
         TimeUnit.MILLISECONDS.sleep(millis);
     }
 
+    /** Runs an action of the connector, such as {@code pause}. */
+    void request(String action) throws Exception {
+        broker.request("POST", "/connectors/" + name + "/" + action, Map.of());
+    }
+
     void delete() throws Exception {
         broker.request("DELETE", "/connectors/" + name, null);
     }

@@ -90,6 +90,12 @@ final class CamelRoute implements AutoCloseable {
         run(() -> call(template, "sendBodyAndHeaders", "direct:records", body, headers));
     }
 
+    /** Throws a retriable exception unless the event bus of an EventBridge sink exists. */
+    void requireEventBus(String name) throws Exception {
+        Object camel = Objects.requireNonNull(context, "not started");
+        run(() -> EventBus.describe(plugin, camel, name));
+    }
+
     /** Calls Camel. Every exception is retriable, because no list could name all outages. */
     private void run(Callable<@Nullable Object> work) throws Exception {
         try {

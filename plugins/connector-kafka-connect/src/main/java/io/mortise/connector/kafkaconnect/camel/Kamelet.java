@@ -48,7 +48,16 @@ final class Kamelet {
         this.review = review;
         this.document = document;
         document.withObject("/spec/definition").remove("required"); // the patterns decide that
-        for (Map.Entry<String, JsonNode> change : review.path("set").properties()) {
+        apply(review.path("set"), document);
+        JsonNode from = document.at("/spec/template/from");
+        JsonNode endpoint = isSource() ? from : from.path("steps").findValues("to").getLast();
+        for (Map.Entry<String, JsonNode> option : review.path("endpoint").properties()) {
+            endpoint.withObject("/parameters").set(option.getKey(), option.getValue());
+        }
+    }
+
+    private static void apply(JsonNode changes, ObjectNode document) {
+        for (Map.Entry<String, JsonNode> change : changes.properties()) {
             JsonPointer path = JsonPointer.compile("/spec" + change.getKey());
             JsonNode value = change.getValue().deepCopy();
             if (document.at(path.head()) instanceof ArrayNode array) {
@@ -61,11 +70,6 @@ final class Kamelet {
             } else {
                 document.withObject(path.head()).set(path.last().getMatchingProperty(), value);
             }
-        }
-        JsonNode from = document.at("/spec/template/from");
-        JsonNode endpoint = isSource() ? from : from.path("steps").findValues("to").getLast();
-        for (Map.Entry<String, JsonNode> option : review.path("endpoint").properties()) {
-            endpoint.withObject("/parameters").set(option.getKey(), option.getValue());
         }
     }
 
@@ -152,6 +156,11 @@ final class Kamelet {
         }
         ObjectNode copy = document.deepCopy();
         copy.withObject("/metadata").put("name", type);
+        for (Map.Entry<String, JsonNode> conditional : review("setIf").properties()) {
+            if (settings.flag(conditional.getKey())) {
+                apply(conditional.getValue(), copy);
+            }
+        }
         for (Map.Entry<String, JsonNode> offered : review("settings").properties()) {
             String name = offered.getKey();
             if (settings.has(name)) {

@@ -13,8 +13,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import io.mortise.connector.kafkaconnect.plugin.ConnectPlugin;
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RecordTarget;
 import io.mortise.spi.connector.RecordWriter;
+import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
@@ -85,7 +87,15 @@ final class KameletSink extends KameletConnector implements SinkConnector {
         public Map<SinkPartition, Long> start(List<SinkPartition> partitions) throws Exception {
             route = new CamelRoute(plugin);
             route.start(kamelet, context.settings(), Map.of());
+            requireEventBus();
             return Map.of();
+        }
+
+        private void requireEventBus() throws Exception {
+            String setting = kamelet.review("eventBus").asText();
+            if (!setting.isEmpty()) {
+                requireNonNull(route).requireEventBus(context.settings().text(setting));
+            }
         }
 
         @Override
@@ -95,7 +105,14 @@ final class KameletSink extends KameletConnector implements SinkConnector {
 
         @Override
         public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
-            writer.write(records, rejections);
+            // No position advances unless the bus still exists after the records were sent.
+            try {
+                writer.write(records, rejections);
+            } catch (PartialWriteException | RejectedRecordException partlyWritten) {
+                requireEventBus();
+                throw partlyWritten;
+            }
+            requireEventBus();
         }
 
         @Override

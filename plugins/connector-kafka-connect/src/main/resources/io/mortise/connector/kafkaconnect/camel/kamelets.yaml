@@ -423,9 +423,13 @@ camel-trino:
     kamelet: postgresql-sink
     tested: true
     body: row
-    settings: {serverName: *name, serverPort: *number, username: *user, password: *optionalSecret, query: *sql}
+    settings: {serverName: *name, serverPort: *number, tls: *flag, username: *user, password: *optionalSecret, query: *sql}
+    # SSL=false would also turn off the TLS that the driver uses for port 443.
+    setIf:
+      tls: {/template/beans/1/properties/url: 'jdbc:trino://{{serverName}}:{{serverPort}}?SSL=true'}
     set:
       /definition/title: Trino
+      /definition/properties/tls: {type: boolean, default: false, description: 'Connects with TLS, which a password needs. Port 443 always does.'}
       /definition/properties/serverPort/default: 8080
       /definition/properties/query/description: *query
       /template/from/steps/0: *parsed
@@ -465,6 +469,7 @@ camel-aws-eventbridge:
   aws-eventbridge-sink:
     tested: true
     body: text
+    eventBus: eventbusNameOrArn
     settings: {eventbusNameOrArn: *destination, resourcesArn: *destination, eventSource: *name, detailType: *name,
                region: *name, accessKey: *name, secretKey: *base64,
                overrideEndpoint: *flag, uriEndpointOverride: *optionalEndpoint}

@@ -75,6 +75,16 @@ public final class RecordWriter {
         return refusedAt != null;
     }
 
+    /**
+     * Names the last record that the target has accepted, for a task that uses this writer only
+     * after a refusal. The writer may send that record again as a probe.
+     *
+     * @since 1.6
+     */
+    public void accepted(Part part) {
+        lastAccepted = part;
+    }
+
     /** Writes or rejects the records, as {@link SinkTask#put} specifies. */
     public void write(List<SinkRecord> records, Rejections rejections) throws Exception {
         var batch = new Batch(records, rejections);

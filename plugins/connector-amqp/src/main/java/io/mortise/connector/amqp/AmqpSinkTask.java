@@ -7,6 +7,9 @@ import com.rabbitmq.client.ShutdownSignalException;
 
 import io.mortise.connector.amqp.Publication.Outcome;
 import io.mortise.spi.connector.MessageDeadline;
+import io.mortise.spi.connector.PartialWriteException;
+import io.mortise.spi.connector.RecordTarget;
+import io.mortise.spi.connector.RecordWriter;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
@@ -27,11 +30,13 @@ import java.util.Set;
 /**
  * Publishes a batch in windows and waits for the confirms of each window before it sends the next.
  * The window size starts at one message and doubles, so a retry produces few duplicates if RabbitMQ
- * is still failing.
+ * is still failing. If RabbitMQ closes the channel for a reason that may be one message, a {@link
+ * RecordWriter} publishes the next batch and finds that message.
  */
 final class AmqpSinkTask implements SinkTask {
     private static final int MAX_WINDOW = 2_048;
     private static final int MAX_WINDOW_BYTES = 1 << 20;
+    private static final byte[] NO_BYTES = {};
 
     private final TaskContext context;
     private final Destination destination;
@@ -49,6 +54,11 @@ final class AmqpSinkTask implements SinkTask {
     private long windowBytes;
     private int largestTakenBytes;
 
+    /** True from a refusal with an unknown cause until a batch has been written. */
+    private boolean hasSuspect;
+
+    private final RecordWriter writer;
+
     private record Coordinates(String topic, int partition, long offset) {
         static Coordinates of(SinkRecord record) {
             return new Coordinates(record.topic(), record.partition(), record.offset());
@@ -60,6 +70,7 @@ final class AmqpSinkTask implements SinkTask {
         destination = Destination.of(context.settings());
         unroutable = context.settings().text(AmqpSink.UNROUTABLE);
         tolerant = context.settings().text("errors.tolerance").equals("all");
+        writer = new RecordWriter(context.settings(), new SingleMessages());
     }
 
     @Override
@@ -89,6 +100,35 @@ final class AmqpSinkTask implements SinkTask {
 
     @Override
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+        if (hasSuspect) {
+            putSingly(records, rejections);
+        } else {
+            putInWindows(records, rejections);
+        }
+        forget(records);
+    }
+
+    private void forget(List<SinkRecord> written) {
+        written.forEach(it -> settled.remove(Coordinates.of(it)));
+    }
+
+    private void putSingly(List<SinkRecord> records, Rejections rejections) throws Exception {
+        long nowMillis = context.plugin().clock().wallMillis();
+        try {
+            writer.write(
+                    records.stream()
+                            .filter(it -> !settled.contains(Coordinates.of(it)))
+                            .filter(it -> MessageDeadline.of(it.headers()) > nowMillis)
+                            .toList(),
+                    rejections);
+            hasSuspect = false;
+        } catch (PartialWriteException e) {
+            forget(records.subList(0, records.indexOf(e.firstUnwritten())));
+            throw e;
+        }
+    }
+
+    private void putInWindows(List<SinkRecord> records, Rejections rejections) throws Exception {
         rejected.clear();
         try {
             for (SinkRecord record : records) {
@@ -103,7 +143,6 @@ final class AmqpSinkTask implements SinkTask {
         if (!rejected.isEmpty()) {
             rejections.add(List.copyOf(rejected));
         }
-        records.forEach(it -> settled.remove(Coordinates.of(it)));
     }
 
     private void add(SinkRecord record) throws Exception {
@@ -113,8 +152,7 @@ final class AmqpSinkTask implements SinkTask {
         }
         Publication publication;
         try {
-            PropertyMapping.checkRepeats(record, UnsupportedHeaders.of(context.settings()));
-            publication = new Publication(record, destination, connection().frameMax(), nowMillis);
+            publication = publication(record, nowMillis);
         } catch (IllegalArgumentException invalid) {
             publishWindow();
             reject(record, String.valueOf(invalid.getMessage()));
@@ -133,6 +171,11 @@ final class AmqpSinkTask implements SinkTask {
         }
     }
 
+    private Publication publication(SinkRecord record, long nowMillis) throws IOException {
+        PropertyMapping.checkRepeats(record, UnsupportedHeaders.of(context.settings()));
+        return new Publication(record, destination, connection().frameMax(), nowMillis);
+    }
+
     private void publishWindow() throws Exception {
         if (window.isEmpty()) {
             return;
@@ -143,6 +186,10 @@ final class AmqpSinkTask implements SinkTask {
         try {
             Objects.requireNonNull(channel).publish(sent);
         } catch (ShutdownSignalException closed) {
+            if (mayBeCausedByMessage(closed)) {
+                hasSuspect = true;
+                throw new RetriableException(Failures.text(closed), closed);
+            }
             if (sent.size() > 1 || Failures.replyCode(closed) != AMQP.PRECONDITION_FAILED) {
                 throw closed;
             }
@@ -152,19 +199,46 @@ final class AmqpSinkTask implements SinkTask {
         } finally {
             sent.stream()
                     .filter(it -> it.outcome() == Outcome.CONFIRMED)
-                    .forEach(it -> settled.add(Coordinates.of(it.source())));
+                    .forEach(it -> confirmed(it.source()));
         }
         for (Publication publication : sent) {
             largestTakenBytes = Math.max(largestTakenBytes, publication.bodyBytes());
             if (publication.outcome() != Outcome.CONFIRMED) {
-                notTaken(publication);
+                reject(publication.source(), rejectionReason(publication));
             }
         }
         windowSize = Math.min(MAX_WINDOW, 2 * windowSize);
     }
 
-    private void notTaken(Publication publication)
-            throws RetriableException, RejectedRecordException {
+    private void confirmed(SinkRecord record) {
+        settled.add(Coordinates.of(record));
+        writer.accepted(new RecordTarget.Part(record, NO_BYTES));
+    }
+
+    /** Returns true if RabbitMQ's answer to a publish names neither a message nor an outage. */
+    private boolean mayBeCausedByMessage(ShutdownSignalException closed) {
+        return switch (Failures.replyCode(closed)) {
+            case 0,
+                    AMQP.REPLY_SUCCESS,
+                    AMQP.CONNECTION_FORCED,
+                    AMQP.NOT_FOUND,
+                    AMQP.PRECONDITION_FAILED ->
+                    false;
+            // Topic permissions depend on the routing key. Without tolerance, the sink fails at
+            // once.
+            case AMQP.ACCESS_REFUSED ->
+                    tolerant && Failures.text(closed).contains("access to topic");
+            case AMQP.NOT_ALLOWED, AMQP.NOT_IMPLEMENTED -> tolerant;
+            default -> true;
+        };
+    }
+
+    /**
+     * Returns why a message that RabbitMQ has not confirmed is rejected.
+     *
+     * @throws RetriableException if the message must be published again instead
+     */
+    private String rejectionReason(Publication publication) throws RetriableException {
         String route =
                 "exchange '%s' and routing key '%s'"
                         .formatted(destination.exchange(), publication.routingKey());
@@ -176,7 +250,62 @@ final class AmqpSinkTask implements SinkTask {
             throw new RetriableException(
                     why + ": bind a queue, or change the setting unroutable", null);
         }
-        reject(publication.source(), why);
+        return why;
+    }
+
+    /** Publishes one message at a time. */
+    private final class SingleMessages implements RecordTarget {
+        @Override
+        public byte[] encode(SinkRecord record) {
+            return NO_BYTES;
+        }
+
+        @Override
+        public boolean isFull(long bytes) {
+            return true;
+        }
+
+        @Override
+        public boolean allowsProbes() {
+            return true;
+        }
+
+        @Override
+        public @Nullable Refusal send(List<Part> parts) throws Exception {
+            Publication publication;
+            try {
+                publication =
+                        publication(
+                                parts.getFirst().record(), context.plugin().clock().wallMillis());
+            } catch (IllegalArgumentException invalid) {
+                return new Refusal(String.valueOf(invalid.getMessage()), true);
+            }
+            try {
+                return publish(publication);
+            } catch (IOException | ShutdownSignalException e) {
+                throw Failures.explain(e);
+            }
+        }
+
+        private @Nullable Refusal publish(Publication publication) throws Exception {
+            try {
+                Objects.requireNonNull(channel).publish(List.of(publication));
+            } catch (ShutdownSignalException closed) {
+                boolean invalid = Failures.replyCode(closed) == AMQP.PRECONDITION_FAILED;
+                if (!invalid && !mayBeCausedByMessage(closed)) {
+                    throw closed;
+                }
+                if (closed.isHardError()) {
+                    start(List.of());
+                } else {
+                    openChannel();
+                }
+                return new Refusal(Failures.text(closed), invalid);
+            }
+            return publication.outcome() == Outcome.CONFIRMED
+                    ? null
+                    : new Refusal(rejectionReason(publication), true);
+        }
     }
 
     private void reject(SinkRecord record, String why) throws RejectedRecordException {

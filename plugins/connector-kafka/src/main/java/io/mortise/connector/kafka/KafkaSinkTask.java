@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.NullHeaders;
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
@@ -19,11 +22,15 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -34,6 +41,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Writes batches of records. If transactions are enabled, each batch is committed together with the
@@ -48,6 +57,12 @@ final class KafkaSinkTask implements SinkTask {
 
     /** Under a rate limit, a batch holds the bytes of this many seconds. */
     private static final int BURST_SECONDS = 4;
+
+    /** How often a record must be refused with an unknown error after another was accepted. */
+    private static final int SUSPECT_ATTEMPTS = 15;
+
+    /** This many refused records of a partition in a row are taken for an outage. */
+    private static final int MAX_WITNESSES = 50;
 
     private final Settings settings;
     private final PositionsTopic positions;
@@ -72,8 +87,10 @@ final class KafkaSinkTask implements SinkTask {
 
     /**
      * The cluster refused one of several records. Those before {@code firstFailed} were accepted.
+     *
+     * @param blamesRecord false if the error could also mean an outage
      */
-    private record Refusal(int firstFailed, String why) {}
+    private record Refusal(int firstFailed, String why, boolean blamesRecord) {}
 
     KafkaSinkTask(TaskContext context) {
         settings = context.settings();
@@ -203,7 +220,7 @@ final class KafkaSinkTask implements SinkTask {
         for (int i = 0; i < records.size(); i++) {
             int size = size(records.get(i));
             if (size > maxRequestBytes) {
-                deliver(records.subList(start, i), rejections);
+                deliver(records, start, i, rejections);
                 String why =
                         "has %d bytes, more than producer.max.request.size, %d"
                                 .formatted(size, maxRequestBytes);
@@ -211,26 +228,130 @@ final class KafkaSinkTask implements SinkTask {
                 start = i + 1;
             }
         }
-        deliver(records.subList(start, records.size()), rejections);
+        deliver(records, start, records.size(), rejections);
     }
 
     /**
      * Writes records, and halves them after a refusal. Only a record that is refused alone is
      * rejected, because the producer may report the same error for its whole batch or transaction.
      */
-    private void deliver(List<SinkRecord> records, Rejections rejections) throws Exception {
+    private void deliver(List<SinkRecord> batch, int from, int to, Rejections rejections)
+            throws Exception {
+        List<SinkRecord> records = batch.subList(from, to);
         Refusal refusal = records.isEmpty() ? null : write(records, records);
         if (refusal == null) {
             return;
         }
         if (records.size() == 1) {
+            if (tolerant && !refusal.blamesRecord() && !isRefusedAlone(batch, from)) {
+                throw undecided(records.getFirst(), refusal);
+            }
             reject(new RejectedRecord(records.getFirst(), refusal.why()), rejections);
             return;
         }
-        int start = transactional ? 0 : refusal.firstFailed();
-        int middle = (start + records.size()) / 2;
-        deliver(records.subList(start, middle), rejections);
-        deliver(records.subList(middle, records.size()), rejections);
+        int start = transactional ? from : from + refusal.firstFailed();
+        int middle = (start + to) / 2;
+        deliver(batch, start, middle, rejections);
+        deliver(batch, middle, to, rejections);
+    }
+
+    /**
+     * Returns true if the partition of a refused record accepts another record, and then keeps
+     * refusing this one. Other partitions prove nothing, because they may be on other brokers.
+     */
+    private boolean isRefusedAlone(List<SinkRecord> batch, int index) throws Exception {
+        ProducerRecord<byte[], byte[]> suspect = outgoing(batch.get(index));
+        try {
+            int partitions = producer().partitionsFor(suspect.topic()).size();
+            int partition = requireNonNullElse(partitionOf(suspect, partitions), 0);
+            Predicate<ProducerRecord<byte[], byte[]>> fitsPartition =
+                    it ->
+                            it.topic().equals(suspect.topic())
+                                    && requireNonNullElse(partitionOf(it, partitions), partition)
+                                            == partition;
+            // Without transactions, repeating any but the newest written record would change the
+            // order.
+            var witnesses =
+                    Stream.concat(
+                                    batch.subList(0, index).reversed().stream()
+                                            .map(this::outgoing)
+                                            .filter(fitsPartition)
+                                            .limit(1),
+                                    batch.stream()
+                                            .skip(index + 1)
+                                            .map(this::outgoing)
+                                            .filter(fitsPartition))
+                            .limit(MAX_WITNESSES);
+            for (var witness : witnesses.toList()) {
+                if (accepts(partition, witness)) {
+                    for (int i = 0; i < SUSPECT_ATTEMPTS; i++) {
+                        if (accepts(partition, suspect)) {
+                            return false;
+                        }
+                    }
+                    return true;
+                }
+            }
+            return false;
+        } catch (KafkaException | ExecutionException e) {
+            throw Cluster.explain(e);
+        }
+    }
+
+    /** Returns the partition that the producer selects, or null if it may select any. */
+    private static @Nullable Integer partitionOf(
+            ProducerRecord<byte[], byte[]> record, int partitions) {
+        if (record.partition() != null || record.key() == null) {
+            return record.partition();
+        }
+        return Utils.toPositive(Utils.murmur2(record.key())) % partitions;
+    }
+
+    /** Sends a record as a test, in a transaction that is aborted if transactions are enabled. */
+    private boolean accepts(int partition, ProducerRecord<byte[], byte[]> record)
+            throws ExecutionException, InterruptedException {
+        KafkaProducer<byte[], byte[]> open = producer();
+        begin(open);
+        Future<RecordMetadata> answer =
+                open.send(
+                        new ProducerRecord<>(
+                                record.topic(),
+                                partition,
+                                record.timestamp(),
+                                record.key(),
+                                record.value(),
+                                record.headers()));
+        open.flush();
+        try {
+            answer.get();
+        } catch (ExecutionException e) {
+            if (!isRefusal(e.getCause()) && !isUnexplained(e.getCause())) {
+                throw e;
+            }
+        }
+        abort(open);
+        return answer.state() == Future.State.SUCCESS;
+    }
+
+    private RetriableException undecided(SinkRecord record, Refusal refusal) {
+        var failure =
+                new RetriableException(
+                        "record %s-%d offset %d %s"
+                                .formatted(
+                                        record.topic(),
+                                        record.partition(),
+                                        record.offset(),
+                                        refusal.why()),
+                        null);
+        return transactional ? failure : new PartialWriteException(record, failure);
+    }
+
+    private KafkaProducer<byte[], byte[]> producer() {
+        KafkaProducer<byte[], byte[]> open = producer;
+        if (open == null) {
+            throw new IllegalStateException("the task is not started");
+        }
+        return open;
     }
 
     private void reject(RejectedRecord rejected, Rejections rejections) throws Exception {
@@ -260,10 +381,7 @@ final class KafkaSinkTask implements SinkTask {
      */
     private @Nullable Refusal write(List<SinkRecord> records, List<SinkRecord> passed)
             throws Exception {
-        KafkaProducer<byte[], byte[]> open = producer;
-        if (open == null) {
-            throw new IllegalStateException("the task is not started");
-        }
+        KafkaProducer<byte[], byte[]> open = producer();
         try {
             Map<SinkPartition, Long> next = new HashMap<>();
             for (SinkRecord record : passed) {
@@ -336,10 +454,11 @@ final class KafkaSinkTask implements SinkTask {
                 sent.get(i).get();
             } catch (ExecutionException e) {
                 firstFailed = Math.min(firstFailed, i);
-                if (isRefusal(e.getCause())) {
+                if (isRefusal(e.getCause()) || isUnexplained(e.getCause())) {
                     return new Refusal(
                             firstFailed,
-                            "is refused by the other cluster: " + e.getCause().getMessage());
+                            "is refused by the other cluster: " + e.getCause().getMessage(),
+                            isRefusal(e.getCause()));
                 }
                 failure = failure == null ? e : failure;
             }
@@ -355,6 +474,16 @@ final class KafkaSinkTask implements SinkTask {
                 || failure instanceof InvalidTopicException
                 || failure instanceof InvalidTimestampException
                 || failure instanceof InvalidRecordException;
+    }
+
+    /**
+     * Returns true for the errors that name neither a record nor an outage, including unknown
+     * codes.
+     */
+    private static boolean isUnexplained(@Nullable Throwable failure) {
+        return failure instanceof UnknownServerException
+                || failure instanceof PolicyViolationException
+                || failure instanceof InvalidRequestException;
     }
 
     private String remoteName(SinkRecord record) {
@@ -377,10 +506,7 @@ final class KafkaSinkTask implements SinkTask {
 
     @Override
     public void moveTo(Map<SinkPartition, Long> to) throws Exception {
-        KafkaProducer<byte[], byte[]> open = producer;
-        if (open == null) {
-            throw new IllegalStateException("the task is not started");
-        }
+        KafkaProducer<byte[], byte[]> open = producer();
         try {
             open.beginTransaction();
             positions.entries(to).forEach(open::send);

@@ -5,6 +5,8 @@ package io.mortise.connector.mqtt;
 import io.mortise.mapping.Bridge;
 import io.mortise.spi.connector.MessageDeadline;
 import io.mortise.spi.connector.PartialWriteException;
+import io.mortise.spi.connector.RecordTarget;
+import io.mortise.spi.connector.RecordWriter;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
@@ -31,9 +33,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Publishes a batch of records and waits until all of them are acknowledged. */
+/**
+ * Publishes a batch of records and waits until all of them are acknowledged. After a refusal that
+ * could also mean an outage, a {@link RecordWriter} publishes the next batch and finds its cause.
+ */
 final class MqttSinkTask implements SinkTask {
     private static final int IN_FLIGHT = 10;
+    private static final byte[] NO_BYTES = {};
 
     /** The maximum number of bytes by which the client's Topic Alias can enlarge a packet. */
     private static final int ALIAS_BYTES = 5;
@@ -43,6 +49,9 @@ final class MqttSinkTask implements SinkTask {
      * and Payload format invalid.
      */
     private static final Set<Integer> REJECTION_CODES = Set.of(0x87, 0x90, 0x95, 0x99);
+
+    /** Quota exceeded, which passes whatever the message is. */
+    private static final int QUOTA_EXCEEDED = 0x97;
 
     private static final long MAX_EXPIRY_SECONDS = Integer.MAX_VALUE;
 
@@ -62,6 +71,11 @@ final class MqttSinkTask implements SinkTask {
      */
     private boolean failed;
 
+    /** True from a refusal with an unknown cause until a batch has been written. */
+    private boolean hasSuspect;
+
+    private final RecordWriter writer;
+
     private record Outgoing(SinkRecord record, String topic) {}
 
     MqttSinkTask(TaskContext context) {
@@ -70,6 +84,7 @@ final class MqttSinkTask implements SinkTask {
         clientId = Remote.clientId(context);
         bridge = Bridge.ofSink(context, settings.text("url"));
         tolerant = settings.text("errors.tolerance").equals("all");
+        writer = new RecordWriter(settings, new SingleMessages());
     }
 
     @Override
@@ -96,6 +111,21 @@ final class MqttSinkTask implements SinkTask {
 
     @Override
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+        if (hasSuspect) {
+            writer.write(
+                    records.stream().filter(it -> !isSkipped(it, topic(it))).toList(), rejections);
+            hasSuspect = false;
+        } else {
+            putInWindows(records, rejections);
+        }
+    }
+
+    private boolean isSkipped(SinkRecord record, String topic) {
+        return bridge.wouldReturn(record.headers(), topic)
+                || MessageDeadline.of(record.headers()) <= clock.wallMillis();
+    }
+
+    private void putInWindows(List<SinkRecord> records, Rejections rejections) throws Exception {
         List<RejectedRecord> rejected = new ArrayList<>();
         List<Outgoing> window = new ArrayList<>();
         SinkRecord current = null;
@@ -103,8 +133,7 @@ final class MqttSinkTask implements SinkTask {
             for (SinkRecord record : records) {
                 current = record;
                 String topic = topic(record);
-                if (bridge.wouldReturn(record.headers(), topic)
-                        || MessageDeadline.of(record.headers()) <= clock.wallMillis()) {
+                if (isSkipped(record, topic)) {
                     continue;
                 }
                 String why = fault(record, topic);
@@ -174,12 +203,15 @@ final class MqttSinkTask implements SinkTask {
             for (IMqttToken token : tokens) {
                 int refusal = Remote.refusal(token);
                 if (REJECTION_CODES.contains(refusal)) {
-                    String why =
-                            "the other MQTT broker: " + new MqttException(refusal).getMessage();
-                    reject(new RejectedRecord(window.getFirst().record(), why), rejected);
+                    reject(
+                            new RejectedRecord(window.getFirst().record(), answer(refusal)),
+                            rejected);
                     refused = true;
                 } else if (refusal != 0) {
+                    hasSuspect = refusal != QUOTA_EXCEEDED;
                     throw new MqttException(refusal);
+                } else {
+                    writer.accepted(new RecordTarget.Part(window.getFirst().record(), NO_BYTES));
                 }
                 window.removeFirst();
             }
@@ -189,6 +221,70 @@ final class MqttSinkTask implements SinkTask {
             }
         }
         return refused;
+    }
+
+    private static String answer(int reasonCode) {
+        return "the other MQTT broker: " + new MqttException(reasonCode).getMessage();
+    }
+
+    /** Publishes one message at a time. */
+    private final class SingleMessages implements RecordTarget {
+        private boolean wasRefused;
+
+        @Override
+        public byte[] encode(SinkRecord record) {
+            return NO_BYTES;
+        }
+
+        @Override
+        public boolean isFull(long bytes) {
+            return true;
+        }
+
+        /** QoS 2 asks for no duplicates. */
+        @Override
+        public boolean allowsProbes() {
+            return !settings.text(Remote.QOS).equals("2");
+        }
+
+        @Override
+        public @Nullable Refusal send(List<Part> parts) throws Exception {
+            SinkRecord record = parts.getFirst().record();
+            String topic = topic(record);
+            try {
+                String why = fault(record, topic);
+                if (why != null) {
+                    return new Refusal(why, true);
+                }
+                int code = publish(topic, record);
+                if (code == 0) {
+                    return null;
+                }
+                if (code == QUOTA_EXCEEDED) {
+                    throw new MqttException(code);
+                }
+                return new Refusal(answer(code), REJECTION_CODES.contains(code));
+            } catch (MqttException e) {
+                throw Remote.explain(e);
+            }
+        }
+
+        /** Returns the Reason Code of a refusal, or 0. */
+        private int publish(String topic, SinkRecord record) throws MqttException {
+            boolean mayBeClosed = wasRefused; // Some brokers close the connection after a refusal.
+            wasRefused = false;
+            try {
+                int code = Remote.refusal(client.publish(topic, message(record)));
+                wasRefused = code != 0;
+                return code;
+            } catch (MqttException e) {
+                if (!mayBeClosed) {
+                    throw e;
+                }
+                connect();
+                return publish(topic, record);
+            }
+        }
     }
 
     private String topic(SinkRecord record) {

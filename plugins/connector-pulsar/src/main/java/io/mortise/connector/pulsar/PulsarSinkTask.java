@@ -19,6 +19,7 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.ProducerBuilder;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException.InvalidMessageException;
+import org.apache.pulsar.client.api.PulsarClientException.NotAllowedException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 import org.jspecify.annotations.Nullable;
@@ -296,8 +297,11 @@ final class PulsarSinkTask implements SinkTask {
                 Connection.answer("cannot send", Objects.requireNonNull(answer));
                 return null;
             } catch (RetriableException e) {
-                if (e.getCause() instanceof InvalidMessageException invalid) {
-                    return String.valueOf(invalid.getMessage());
+                // NotAllowed is the only error with which the server fails a single message. The
+                // client handles the others by connecting again.
+                if (e.getCause() instanceof InvalidMessageException
+                        || e.getCause() instanceof NotAllowedException) {
+                    return String.valueOf(e.getCause().getMessage());
                 }
                 throw e;
             }

@@ -103,9 +103,18 @@ final class PulsarServer implements AutoCloseable {
 
     /** PUT makes a partitioned topic, POST gives it more partitions. */
     void partitions(String method, String topic, int count) throws Exception {
+        set(method, topic + "/partitions", count);
+    }
+
+    /** Sets a topic's own limit, which the server does not announce to its clients. */
+    void limitMessageSize(String topic, int bytes) throws Exception {
+        set("POST", topic + "/maxMessageSize", bytes);
+    }
+
+    private void set(String method, String path, int count) throws Exception {
         String uri =
-                "http://127.0.0.1:%d/admin/v2/persistent/public/default/%s/partitions"
-                        .formatted(webPort, topic);
+                "http://127.0.0.1:%d/admin/v2/persistent/public/default/%s"
+                        .formatted(webPort, path);
         var request =
                 HttpRequest.newBuilder(URI.create(uri))
                         .header("Content-Type", "application/json")

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.pulsar;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.SharedServer;
@@ -13,6 +15,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
+import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.PulsarClient;
@@ -22,10 +25,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -105,6 +110,22 @@ class PulsarSinkKitTest extends SinkConnectorTck {
     @Override
     protected void back() throws Exception {
         pulsar.signal("CONT");
+    }
+
+    @Test
+    void messageThatOnlyTheServerRefusesIsRejected() throws Exception {
+        pulsar.limitMessageSize(target, 1_000);
+        var settings = new HashMap<>(settings());
+        settings.put("errors.tolerance", "all");
+        try (var harness = new SinkHarness(new PulsarSink(), "limited", settings, topic());
+                var run = harness.task()) {
+            harness.append(0, 0, null, value(0));
+            harness.append(0, 1, null, new byte[2_000]);
+            harness.append(0, 2, null, value(2));
+            run.finish();
+            assertThat(run.rejected()).map(it -> it.source().offset()).containsExactly(1L);
+            assertThat(arrived()).containsExactly(0L, 2L);
+        }
     }
 
     /**

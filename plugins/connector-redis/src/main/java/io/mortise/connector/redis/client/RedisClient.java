@@ -216,11 +216,19 @@ public final class RedisClient implements AutoCloseable {
         return answer;
     }
 
+    /** Returns true if a reply is an error that is not known to pass. */
+    public static boolean isLastingError(@Nullable Object answer) {
+        return answer instanceof JedisDataException error && !isTransient(error);
+    }
+
+    private static boolean isTransient(JedisException failure) {
+        return failure instanceof JedisConnectionException
+                || TRANSIENT_ERRORS.contains(String.valueOf(failure.getMessage()).split(" ", 2)[0]);
+    }
+
     private static RetriableException translated(String what, JedisException failure) {
-        String text = String.valueOf(failure.getMessage());
-        String message = what + ": " + text;
-        if (failure instanceof JedisConnectionException
-                || TRANSIENT_ERRORS.contains(text.split(" ", 2)[0])) {
+        String message = what + ": " + failure.getMessage();
+        if (isTransient(failure)) {
             return new RetriableException(message, failure);
         }
         throw new RefusedException(Reason.INVALID_CONFIG, message);

@@ -23,11 +23,15 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Writes each batch of records in one transaction, together with the positions after it. */
 final class RedisSinkTask implements SinkTask {
@@ -81,16 +85,17 @@ final class RedisSinkTask implements SinkTask {
             touched.put(new SinkPartition(record.topic(), record.partition()), 0L);
         }
         guard().check(touched.keySet(), mapper.isIdempotent());
-        boolean told = false;
+        Set<SinkRecord> reported = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             kept.watch(touched.keySet());
             checkTypes(open, writes);
             Batch batch = batch(writes);
-            if (!told && !batch.rejected.isEmpty() && tolerant) {
-                rejections.add(batch.rejected);
-                told = true;
+            List<RejectedRecord> fresh =
+                    batch.rejected.stream().filter(it -> reported.add(it.source())).toList();
+            if (tolerant && !fresh.isEmpty()) {
+                rejections.add(fresh);
             }
-            if (batch.next.isEmpty() || write(open, kept, batch, rejections)) {
+            if (batch.next.isEmpty() || write(open, kept, batch, writes, rejections)) {
                 guard().stored(batch.next);
                 if (!tolerant && !batch.rejected.isEmpty()) {
                     throw new RejectedRecordException(batch.rejected.getFirst());
@@ -161,12 +166,18 @@ final class RedisSinkTask implements SinkTask {
             return;
         }
         List<Object> types = open.answers();
+        boolean someAccepted = types.stream().anyMatch(it -> !(it instanceof JedisDataException));
         for (int i = 0; i < writes.size(); i++) {
             Write write = writes.get(i);
             if (write.key() == null) {
                 continue;
             }
-            Object answer = RedisClient.checked(types.get(keys.get(ByteBuffer.wrap(write.key()))));
+            Object answer = types.get(keys.get(ByteBuffer.wrap(write.key())));
+            if (someAccepted && RedisClient.isLastingError(answer)) {
+                writes.set(i, write.refused(message(answer)));
+                continue;
+            }
+            RedisClient.checked(answer);
             String type = answer == null ? "none" : text(answer);
             if (!type.equals("none") && !type.equals(wanted)) {
                 writes.set(
@@ -182,8 +193,22 @@ final class RedisSinkTask implements SinkTask {
         }
     }
 
-    /** Writes a batch. Returns false if a watched key changed and the write must be retried. */
-    private boolean write(RedisClient open, Positions kept, Batch batch, Rejections rejections)
+    private static String message(@Nullable Object error) {
+        return String.valueOf(((Exception) Objects.requireNonNull(error)).getMessage());
+    }
+
+    /**
+     * Writes a batch.
+     *
+     * @param writes all writes of the call, in which those that Redis does not queue are marked
+     * @return false if the transaction was discarded, and the write must be retried
+     */
+    private boolean write(
+            RedisClient open,
+            Positions kept,
+            Batch batch,
+            List<Write> writes,
+            Rejections rejections)
             throws RetriableException {
         open.send(Command.MULTI);
         kept.claim(batch.next.keySet());
@@ -195,30 +220,92 @@ final class RedisSinkTask implements SinkTask {
             }
         }
         kept.move(batch.next);
-        List<?> answers = execute(open);
+        open.send(Command.EXEC);
+        List<Object> replies = open.answers();
+        int end = replies.size() - batch.next.size() - 1;
+        List<Object> queued = replies.subList(end - sent.size(), end);
+        // Redis discards the transaction if it does not queue a command, as for a key's ACL.
+        Map<SinkRecord, String> notQueued = refusals(sent, queued, RedisClient::isLastingError);
+        if (!notQueued.isEmpty()
+                && queued.stream().anyMatch(it -> !(it instanceof JedisDataException))) {
+            writes.replaceAll(
+                    it -> notQueued.get(it.source()) instanceof String why ? it.refused(why) : it);
+            return false;
+        }
+        List<?> answers = result(replies);
         if (answers == null) {
             return false;
         }
-        List<RejectedRecord> refused = new ArrayList<>();
+        Map<SinkRecord, String> failed =
+                refusals(
+                        sent,
+                        answers.subList(batch.next.size(), answers.size()),
+                        it -> it instanceof JedisDataException);
+        if (!failed.isEmpty()) {
+            rejectAfterCommit(
+                    open,
+                    kept,
+                    batch.writes.stream()
+                            .map(Write::source)
+                            .filter(failed::containsKey)
+                            .map(
+                                    it ->
+                                            new RejectedRecord(
+                                                    it, Objects.requireNonNull(failed.get(it))))
+                            .toList(),
+                    rejections);
+        }
+        return true;
+    }
+
+    /**
+     * Returns the first error of each record, from the replies to the commands of a transaction.
+     */
+    private static Map<SinkRecord, String> refusals(
+            List<Write> sent, List<?> replies, Predicate<@Nullable Object> isError) {
+        Map<SinkRecord, String> errors = new IdentityHashMap<>();
         for (int i = 0; i < sent.size(); i++) {
-            if (answers.get(batch.next.size() + i) instanceof JedisDataException e) {
-                refused.add(
-                        new RejectedRecord(sent.get(i).source(), String.valueOf(e.getMessage())));
+            if (isError.test(replies.get(i))) {
+                errors.putIfAbsent(sent.get(i).source(), message(replies.get(i)));
             }
         }
-        if (!refused.isEmpty()) { // the key was replaced after the type check
+        return errors;
+    }
+
+    /**
+     * Handles the commands that failed inside a transaction. Redis has run the others and moved the
+     * positions. Unless the records become dead letters, the positions are moved back to them.
+     */
+    private void rejectAfterCommit(
+            RedisClient open, Positions kept, List<RejectedRecord> refused, Rejections rejections)
+            throws RetriableException {
+        try {
             if (!tolerant) {
                 throw new RefusedException(Reason.INVALID_REQUEST, describe(refused.getFirst()));
             }
             rejections.add(refused);
+        } catch (RefusedException e) {
+            Map<SinkPartition, Long> back = new HashMap<>();
+            for (RejectedRecord each : refused) {
+                SinkRecord record = each.source();
+                back.putIfAbsent(
+                        new SinkPartition(record.topic(), record.partition()), record.offset());
+            }
+            kept.watch(back.keySet());
+            open.send(Command.MULTI);
+            kept.move(back);
+            execute(open);
+            throw e;
         }
-        return true;
     }
 
     /** Executes the transaction and returns its replies, or null if a watched key has changed. */
     private static @Nullable List<?> execute(RedisClient open) throws RetriableException {
         open.send(Command.EXEC);
-        List<Object> answers = open.answers();
+        return result(open.answers());
+    }
+
+    private static @Nullable List<?> result(List<Object> answers) throws RetriableException {
         for (Object answer : answers) {
             RedisClient.checked(answer); // the first error explains why EXEC failed
         }
@@ -244,7 +331,7 @@ final class RedisSinkTask implements SinkTask {
                 + ": "
                 + rejected.why()
                 + " (errors.tolerance is none; fix the key or the setting, then restart"
-                + " the connector)";
+                + " the connector, which writes the later records of this batch again)";
     }
 
     @Override

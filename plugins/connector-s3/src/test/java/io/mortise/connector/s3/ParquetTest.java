@@ -9,6 +9,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.AwkwardValues;
 import io.mortise.mapping.RecordMappingException;
+import io.mortise.spi.connector.FieldType;
+import io.mortise.spi.connector.FieldType.Kind;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -21,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -165,6 +169,54 @@ class ParquetTest {
         }
         assertThat(DuckDb.query(folder, object.finish(), "select d, f from $file"))
                 .containsExactly("2026-03-29|0.12345678901234568");
+    }
+
+    /** Returns a record whose source declares the types of its fields. */
+    private static SinkRecord typed(long offset, String value, Map<String, Kind> kinds) {
+        Map<List<String>, FieldType> types = new HashMap<>();
+        kinds.forEach((name, kind) -> types.put(List.of(name), FieldType.of(kind)));
+        var headers = List.of(new FieldTypes(types).toHeader());
+        return new SinkRecord("t", "t", 2, offset, 1_000, null, value.getBytes(UTF_8), headers);
+    }
+
+    /**
+     * Between these records, n is widened, code gets another type, old is dropped and note is
+     * added.
+     */
+    private static List<SinkRecord> changedSchema() {
+        return List.of(
+                typed(
+                        0,
+                        "{\"n\": 1, \"code\": \"x\", \"old\": true}",
+                        Map.of("n", Kind.INT32, "code", Kind.STRING, "old", Kind.BOOLEAN)),
+                typed(
+                        1,
+                        "{\"n\": 9007199254740993, \"code\": 7, \"note\": \"new\"}",
+                        Map.of("n", Kind.INT64, "code", Kind.INT32, "note", Kind.STRING)));
+    }
+
+    @Test
+    void derivedColumnsFollowAChangedSchemaAndNameWhatDoesNotFit() throws Exception {
+        var object = begin("", "none");
+        for (SinkRecord record : changedSchema()) {
+            object.add(record);
+        }
+        String sql =
+                "select n, code, \"old\", note, _omitted, decode(_value) like '%\"x\"%' from $file";
+        assertThat(DuckDb.query(folder, object.finish(), sql))
+                .containsExactly(
+                        "1|null|true|null|code|true", "9007199254740993|7|null|new|null|false");
+    }
+
+    @Test
+    void configuredColumnsRejectWhatAChangedSchemaHasWidened() throws Exception {
+        var object = begin("n:int, old:boolean", "none");
+        object.add(changedSchema().getFirst());
+        assertThatThrownBy(() -> object.add(changedSchema().getLast()))
+                .hasMessage("field n cannot be converted to int");
+        object.add(typed(2, "{\"n\": 2}", Map.of("n", Kind.INT64)));
+        assertThat(DuckDb.query(folder, object.finish(), "select n, \"old\" from $file"))
+                .containsExactly("1|true", "2|null");
     }
 
     @Test

@@ -82,7 +82,8 @@ public final class HeaderNames {
     /**
      * The routing keys of an AMQP 0-9-1 message that {@link #AMQP} does not contain, as a field
      * table. The entry {@code keys} holds all routing keys of a dead letter, and {@code hidden}
-     * holds those that are not shown to consumers.
+     * holds those that are not shown to consumers. For any other message, {@code key} holds a
+     * routing key that exceeds the 255 bytes for which {@link #AMQP} has room.
      */
     public static final String AMQP_KEYS = "m.k";
 

@@ -21,6 +21,7 @@ public final class ShortStrings {
     private static final int SLOT_BITS = 10;
     private static final int SLOTS = 1 << SLOT_BITS;
     private static final int MAX_BYTES = 255;
+    private static final int MAX_CHARACTER_BYTES = 4;
     private static final long MIXER = 0x9E3779B97F4A7C15L;
 
     private final @Nullable ByteBuf[] bytes = new @Nullable ByteBuf[SLOTS];
@@ -48,6 +49,17 @@ public final class ShortStrings {
         bytes[slot] = Unpooled.wrappedBuffer(fresh);
         texts[slot] = decoded;
         return decoded;
+    }
+
+    /** Returns true if {@link #write} does not truncate the text. */
+    public static boolean fits(String text) {
+        return text.length() <= MAX_BYTES / 3
+                || text.getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES;
+    }
+
+    /** Returns true if {@link #write} may have truncated a text to this many bytes. */
+    public static boolean mayBeTruncated(int bytes) {
+        return bytes > MAX_BYTES - MAX_CHARACTER_BYTES;
     }
 
     /** Appends a short string, truncated to 255 bytes at a character boundary. */

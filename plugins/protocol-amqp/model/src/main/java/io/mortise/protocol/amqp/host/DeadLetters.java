@@ -260,8 +260,13 @@ final class DeadLetters {
             }
             targets.refusing().forEach(queue -> host.warnings().deadLetterRefused(queue.name()));
         }
-        host.histories()
-                .remember(host.table(), targets.remembering(), name, key, properties, payload);
+        if (!targets.remembering().isEmpty()) {
+            // Access rules trust the death history only if the message has the keys of a letter.
+            BasicProperties ofLetter =
+                    properties.withLogHeaders(letter.keys().addTo(properties.logHeaders()));
+            host.histories()
+                    .remember(host.table(), targets.remembering(), name, key, ofLetter, payload);
+        }
         int count = targets.count();
         if (count == 0) {
             finishUnrouted(name, !target.untilRouted() || inCycle, then);

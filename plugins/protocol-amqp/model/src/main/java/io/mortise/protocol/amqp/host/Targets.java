@@ -1,6 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
+import io.mortise.protocol.amqp.mapping.EncodedOrigin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -56,7 +57,6 @@ import java.util.stream.Stream;
  * @param origin the exchange and routing key, encoded as in the log
  * @param exchangeCounts the counters of the exchange
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
 public record Targets(
         List<Address> addresses,
         boolean chosen,
@@ -69,7 +69,7 @@ public record Targets(
         boolean toOlderQuorum,
         boolean copiesOfTopic,
         boolean marksCopies,
-        byte[] origin,
+        EncodedOrigin origin,
         ExchangeCounts exchangeCounts) {
     private static final Header COPY = new Header(HeaderNames.COPY, new byte[0]);
 
@@ -143,7 +143,7 @@ public record Targets(
                 toOlderQuorum,
                 copiesOfTopic,
                 host.marksCopies(),
-                InboundMapping.origin(exchange.name(), key),
+                new EncodedOrigin(exchange.name(), key),
                 host.table().counts(exchange.name()));
     }
 

@@ -76,11 +76,11 @@ public final class Addresses {
     }
 
     /**
-     * Returns the address of a message to an exchange, or null if it would be empty or too deep.
+     * Returns the address of a message to an exchange, or null if it would be empty, too deep or too long.
      */
     public static @Nullable Address of(Exchange exchange, String routingKey) {
         if (exchange.name().equals(Exchange.DEFAULT)) {
-            return ofQueue(routingKey);
+            return isTooLong(DEFAULT_TOPIC + "/" + escape(routingKey)) ? null : ofQueue(routingKey);
         }
         List<String> levels = levels(exchange);
         boolean shared = levels.isEmpty();
@@ -88,7 +88,14 @@ public final class Addresses {
             levels.add(shared ? SharedLevels.level(word, levels.isEmpty()) : escape(word));
         }
         String address = String.join("/", levels);
-        return levels.size() > MAX_LEVELS || address.isEmpty() ? null : Address.of(address);
+        return levels.size() > MAX_LEVELS || address.isEmpty() || isTooLong(address)
+                ? null
+                : Address.of(address);
+    }
+
+    private static boolean isTooLong(String address) {
+        return address.length() > Address.MAX_BYTES / 3
+                && address.getBytes(StandardCharsets.UTF_8).length > Address.MAX_BYTES;
     }
 
     /**

@@ -55,7 +55,7 @@ public record ImportedMessage(List<Header> headers, boolean lifetimeRestarts) {
             Destination destination,
             long nowMillis) {
         List<Header> headers =
-                InboundMapping.headers(InboundMapping.origin(exchange, routingKey), properties);
+                InboundMapping.headers(new EncodedOrigin(exchange, routingKey), properties);
         RoutingKeys letterKeys = keysOfDeadLetter(routingKey, properties, destination.queue());
         if (letterKeys != null) {
             headers = letterKeys.addTo(headers);

@@ -8,14 +8,11 @@ import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.LongString;
 import io.mortise.protocol.amqp.codec.Property;
-import io.mortise.protocol.amqp.codec.ShortStrings;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,13 +43,14 @@ public final class InboundMapping {
         return new Message(address, body, headers, (byte) 1, false, -1);
     }
 
-    /**
-     * Returns the log headers of a message, which are the same for all its addresses.
-     *
-     * @param origin as returned by {@link #origin}
-     */
-    public static List<Header> headers(byte[] origin, BasicProperties properties) {
-        Header own = new Header(HeaderNames.AMQP, properties.appendTo(origin));
+    /** Returns the log headers of a message, which are the same for all its addresses. */
+    public static List<Header> headers(EncodedOrigin origin, BasicProperties properties) {
+        List<Header> headers = headers(origin.envelope(properties), properties);
+        String longKey = origin.longKey();
+        return longKey == null ? headers : RoutingKeys.addLongKey(longKey, headers);
+    }
+
+    private static List<Header> headers(Header own, BasicProperties properties) {
         boolean more =
                 properties.has(Property.CONTENT_TYPE)
                         || properties.has(Property.REPLY_TO)
@@ -87,14 +85,6 @@ public final class InboundMapping {
                 .values()
                 .forEach((name, value) -> add(headers, HeaderName.toLog(name), text(name, value)));
         return headers;
-    }
-
-    /** Encodes the exchange and routing key as the prefix of {@link HeaderNames#AMQP}. */
-    public static byte[] origin(String exchange, String routingKey) {
-        ByteBuf out = Unpooled.buffer(64);
-        ShortStrings.write(exchange, out);
-        ShortStrings.write(routingKey, out);
-        return ByteBufUtil.getBytes(out);
     }
 
     private static void add(List<Header> headers, String name, @Nullable String value) {

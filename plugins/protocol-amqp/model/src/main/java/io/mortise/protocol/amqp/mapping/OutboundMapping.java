@@ -61,8 +61,16 @@ public final class OutboundMapping {
             own.skipBytes(length);
         } else {
             exchange = strings.read(own);
+            int keyBytes = own.getUnsignedByte(own.readerIndex());
             routingKey = strings.read(own);
-            origin.clear().writeBytes(own, start, own.readerIndex() - start);
+            origin.clear();
+            if (ShortStrings.mayBeTruncated(keyBytes)) {
+                // Different keys can have this beginning, so it is not cached.
+                ByteBuf keys = message.reserved(HeaderNames.AMQP_KEYS.charAt(2));
+                routingKey = RoutingKeys.wholeKey(routingKey, keys);
+            } else {
+                origin.writeBytes(own, start, own.readerIndex() - start);
+            }
         }
         properties = own;
     }
@@ -72,6 +80,7 @@ public final class OutboundMapping {
         return exchange;
     }
 
+    /** Returns the whole routing key, which can exceed the 255 bytes of a short string. */
     public String routingKey() {
         return routingKey;
     }

@@ -52,7 +52,7 @@ public record ReplayedLetter(
 
     /** Returns the log headers of the replayed message. */
     public List<Header> headers() {
-        byte[] origin = InboundMapping.origin(exchange, keys.all().getFirst());
+        var origin = new EncodedOrigin(exchange, keys.all().getFirst());
         return keys.addTo(InboundMapping.headers(origin, properties));
     }
 
@@ -66,7 +66,7 @@ public record ReplayedLetter(
                         message.routingKey(),
                         properties.headers(),
                         stored.reserved(HeaderNames.AMQP_KEYS.charAt(2)));
-        byte[] origin = InboundMapping.origin(message.exchange(), message.routingKey());
+        var origin = new EncodedOrigin(message.exchange(), message.routingKey());
         return keys.addTo(InboundMapping.headers(origin, properties));
     }
 }

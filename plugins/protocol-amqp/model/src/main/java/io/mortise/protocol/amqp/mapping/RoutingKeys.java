@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.ReplyCode;
+import io.mortise.protocol.amqp.codec.ShortStrings;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +36,7 @@ public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
     private static final String BCC = "BCC";
     private static final String KEYS = "keys";
     private static final String HIDDEN = "hidden";
+    private static final String LONG_KEY = "key";
 
     /**
      * Returns the routing keys of a published message.
@@ -96,15 +98,48 @@ public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
         Map<String, Object> kept = new LinkedHashMap<>();
         if (died) {
             kept.put(KEYS, all);
+        } else if (!ShortStrings.fits(all.getFirst())) {
+            kept.put(LONG_KEY, List.of(all.getFirst()));
         }
         if (!hidden.isEmpty()) {
             kept.put(HIDDEN, hidden);
         }
+        return with(kept, headers);
+    }
+
+    /** Returns the log headers with a key of over 255 bytes, unless they have the keys already. */
+    static List<Header> addLongKey(String key, List<Header> headers) {
+        return headers.stream().anyMatch(RoutingKeys::holdsKeys)
+                ? headers
+                : with(Map.of(LONG_KEY, List.of(key)), headers);
+    }
+
+    /**
+     * Returns the whole first routing key of a stored message.
+     *
+     * @param key the key in {@link HeaderNames#AMQP}, which may be truncated
+     * @param own value of {@link HeaderNames#AMQP_KEYS}, or null; borrowed
+     */
+    static String wholeKey(String key, @Nullable ByteBuf own) {
+        if (own == null) {
+            return key;
+        }
+        FieldTable kept = FieldTable.read(own.duplicate());
+        List<String> keys = texts(kept, kept.get(KEYS) == null ? LONG_KEY : KEYS);
+        return keys.isEmpty() ? key : keys.getFirst();
+    }
+
+    private static List<Header> with(Map<String, Object> kept, List<Header> headers) {
         ByteBuf out = Unpooled.buffer();
         FieldTable.of(kept).write(out);
         List<Header> more = new ArrayList<>(headers);
+        more.removeIf(RoutingKeys::holdsKeys);
         more.add(new Header(HeaderNames.AMQP_KEYS, ByteBufUtil.getBytes(out)));
         return more;
+    }
+
+    private static boolean holdsKeys(Header header) {
+        return header.name().equals(HeaderNames.AMQP_KEYS);
     }
 
     /** Returns the properties without the BCC header, which consumers must not see. */

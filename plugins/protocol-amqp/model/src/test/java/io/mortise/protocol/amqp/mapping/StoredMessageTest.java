@@ -103,7 +103,7 @@ class StoredMessageTest {
     }
 
     private static Stored store(String exchange, String key, BasicProperties properties) {
-        byte[] origin = InboundMapping.origin(exchange, key);
+        var origin = new EncodedOrigin(exchange, key);
         return new Stored(Address.of("any"), InboundMapping.headers(origin, properties), -1);
     }
 

@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.host.RecentMessages.Remembered;
 import io.mortise.protocol.amqp.host.VirtualHost;
+import io.mortise.protocol.amqp.mapping.EncodedOrigin;
 import io.mortise.protocol.amqp.mapping.InboundMapping;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.spi.broker.Address;
@@ -25,7 +26,7 @@ final class HistoryReplay {
     static CompletableFuture<Void> replay(Publisher publisher, VirtualHost host, Binding binding) {
         List<CompletableFuture<?>> safe = new ArrayList<>();
         for (Remembered message : host.histories().of(binding.source())) {
-            byte[] origin = InboundMapping.origin(message.exchange(), message.routingKey());
+            var origin = new EncodedOrigin(message.exchange(), message.routingKey());
             List<Header> headers = InboundMapping.headers(origin, message.properties());
             for (String queue : queues(host, binding, message)) {
                 Address address = host.addressOf(queue);

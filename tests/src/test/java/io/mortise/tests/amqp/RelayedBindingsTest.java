@@ -4,6 +4,7 @@
 package io.mortise.tests.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,9 +15,14 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.testing.Await;
+
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,12 +32,16 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /**
@@ -40,6 +50,8 @@ import java.util.stream.IntStream;
 @Tag("system")
 @Tag("no-rerun")
 class RelayedBindingsTest {
+    private static final String LARGE = "x".repeat(1_000);
+
     @TempDir Path data;
     private AmqpBroker broker;
     private Connection connection;
@@ -147,6 +159,108 @@ class RelayedBindingsTest {
         assertThat(copy.getEnvelope().getRoutingKey()).isEqualTo("orders.a%2Eb.new");
         assertThat(copy.getProperties())
                 .isEqualTo(next(consume("direct", Map.of())).getProperties());
+    }
+
+    @Test
+    void aRefusedCopyIsHeldUntilItsStreamAcceptsIt() throws Exception {
+        channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+        channel.exchangeBind("amq.fanout", "amq.topic", "#");
+        channel.queueBind("log", "amq.fanout", "");
+        declare("other", "amq.fanout", "");
+        limitSize("amq.queue.log", "100");
+
+        publish("dev0/temp", LARGE);
+        publish("dev0/temp", "end");
+
+        Await.until("the held message", () -> metric("held_messages") == 1);
+        assertThat(metric("refusals_total")).isPositive();
+        channel.exchangeUnbind("amq.fanout", "amq.topic", "#");
+        stop();
+        start();
+        limitSize("amq.queue.log", null);
+        BlockingQueue<Delivery> log = consume("log", Map.of("x-stream-offset", "first"));
+        assertThat(List.of(body(next(log)), body(next(log)))).containsExactly("end", LARGE);
+        assertThat(channel.messageCount("other")).isEqualTo(2);
+        Await.until("no held message", () -> metric("held_messages") == 0);
+    }
+
+    @Test
+    void aNewBindingWaitsAsLongAsEarlierMessagesDo() throws Exception {
+        channel.exchangeBind("amq.fanout", "amq.topic", "#");
+        // The names exceed the note of a held message, so a refusal makes all messages wait.
+        for (int i = 0; i < 40; i++) {
+            declare("q".repeat(250) + i, "amq.fanout", "");
+        }
+        channel.queueDeclare("late", true, false, false, null);
+        limitSize("amq.default", "100");
+        publish("dev0/temp", LARGE);
+        Await.until("a refusal", () -> metric("refusals_total") >= 40);
+        burst(0, 10);
+
+        var binding = new FutureTask<>(() -> channel.queueBind("late", "amq.fanout", ""));
+        Thread.startVirtualThread(binding);
+
+        assertThatThrownBy(() -> binding.get(7, TimeUnit.SECONDS))
+                .isInstanceOf(TimeoutException.class);
+        assertThat(metric("backlog_messages")).isEqualTo(11);
+        limitSize("amq.default", null);
+        binding.get();
+        publish("dev0/temp", "end");
+        assertThat(bodiesUntilEnd(consume("late", Map.of()))).isEmpty();
+        assertThat(bodiesUntilEnd(consume("q".repeat(250) + 0, Map.of())))
+                .startsWith(LARGE)
+                .endsWith(numbers(10).toArray(String[]::new))
+                .hasSize(11);
+    }
+
+    @Test
+    void theAlternateExchangeGetsTheMessagesThatNoBindingMatches() throws Exception {
+        declare("unmatched", "amq.fanout", "");
+        declare("direct", "amq.topic", "*.temp");
+        try (var api = new ManagementClient(broker)) {
+            api.expect(
+                    201,
+                    "PUT",
+                    "policies/%2F/rest",
+                    "{'pattern': '^amq.topic$', 'apply-to': 'exchanges',"
+                            + " 'definition': {'alternate-exchange': 'amq.fanout'}}");
+        }
+        publish("dev0/temp", "matched");
+        publish("dev0/load", "first");
+        stop();
+        start();
+        channel.confirmSelect();
+        channel.basicPublish("amq.topic", "dev0.load", null, "of AMQP".getBytes(UTF_8));
+        channel.waitForConfirmsOrDie();
+        publish("dev0/load", "end");
+        try (var api = new ManagementClient(broker)) {
+            api.expect(204, "DELETE", "policies/%2F/rest", "");
+        }
+        publish("dev0/load", "too late");
+
+        assertThat(bodiesUntilEnd(consume("unmatched", Map.of())))
+                .containsExactlyInAnyOrder("first", "of AMQP");
+        assertThat(channel.messageCount("direct")).isEqualTo(1);
+    }
+
+    private void limitSize(String topic, @Nullable String bytes) {
+        Topics topics = broker.broker().broker().topics();
+        topics.alterConfig(
+                        Objects.requireNonNull(topics.find(TenantId.DEFAULT, topic)).id(),
+                        Collections.singletonMap("max.message.bytes", bytes))
+                .toCompletableFuture()
+                .join();
+    }
+
+    private double metric(String name) {
+        String prefix = "mortise_amqp_relay_" + name;
+        return broker.broker()
+                .administration()
+                .metrics()
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 
     private void declare(String queue, String exchange, String key) throws IOException {

@@ -181,11 +181,11 @@ public final class DeliveryWarnings {
                 queue);
     }
 
-    /** Called if the topic of a queue or stream can never accept a message of another protocol. */
+    /** Called if the settings of its topic keep a queue or stream from accepting a relayed copy. */
     void copyRefused(String queue, String reason) {
         String message =
-                "Queue '{}' in vhost '{}' misses a message of amq.topic, which stays only in its"
-                        + " own topic: {}";
+                "Queue '{}' in vhost '{}' cannot accept a message: {}. The message is held and"
+                        + " retried, and later ones may pass it. Change the settings of the queue's topic";
         if (isFirst(message, queue)) {
             LOG.warn(message, printable(queue), host, printable(reason));
         }

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The policies of one virtual host ({@link VirtualHost#policies}), stored in the broker's metadata.
@@ -41,6 +42,7 @@ public final class Policies {
     private final TenantId tenant;
     private final Definitions definitions;
     private final HostLimits limits;
+    private final Supplier<CompletionStage<Void>> routed;
     private final Supplier<CompletionStage<Void>> applied;
     private final Map<Kind, Map<String, Entry>> all = new EnumMap<>(Kind.class);
 
@@ -73,6 +75,7 @@ public final class Policies {
     /**
      * Creates an empty set of policies.
      *
+     * @param routed supplies a stage that completes when all acknowledged messages are routed
      * @param applied supplies a stage that completes when the known policies are applied to every
      *     queue and exchange
      */
@@ -80,7 +83,9 @@ public final class Policies {
             TenantId tenant,
             Definitions definitions,
             HostLimits limits,
+            Supplier<CompletionStage<Void>> routed,
             Supplier<CompletionStage<Void>> applied) {
+        this.routed = routed;
         this.limits = limits;
         this.tenant = tenant;
         this.definitions = definitions;
@@ -130,7 +135,8 @@ public final class Policies {
                     VirtualHosts.name(tenant),
                     String.join(", ", idle));
         }
-        return replace(kind, policy.name(), policy, MAX_TRIES)
+        return beforeChange(policy)
+                .thenCompose(_ -> replace(kind, policy.name(), policy, MAX_TRIES))
                 .thenApplyAsync(before -> before == null, executor);
     }
 
@@ -150,8 +156,22 @@ public final class Policies {
      * @return a stage as for {@link #put}, with false if the policy did not exist
      */
     public CompletionStage<Boolean> delete(Kind kind, String name, Executor executor) {
-        return replace(kind, name, null, MAX_TRIES)
+        return beforeChange(null)
+                .thenCompose(_ -> replace(kind, name, null, MAX_TRIES))
                 .thenApplyAsync(before -> before != null, executor);
+    }
+
+    /**
+     * Waits until earlier messages are routed, if an alternate exchange may change. Any policy can
+     * do that, by taking precedence over one that names an alternate exchange.
+     */
+    private CompletionStage<Void> beforeChange(@Nullable Policy added) {
+        return Stream.concat(
+                                Stream.ofNullable(added),
+                                of(Kind.POLICY).values().stream().map(Entry::policy))
+                        .anyMatch(it -> it.definition().containsKey("alternate-exchange"))
+                ? routed.get()
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Replaces a stored policy, and retries after a concurrent change. */
@@ -205,7 +225,7 @@ public final class Policies {
 
     /** Returns a copy to evaluate, in which one policy is replaced. A null policy is removed. */
     Policies with(Kind kind, String name, @Nullable Policy policy) {
-        var copy = new Policies(tenant, definitions, limits, applied);
+        var copy = new Policies(tenant, definitions, limits, routed, applied);
         all.forEach((each, entries) -> copy.of(each).putAll(entries));
         copy.defined(kind, name, policy);
         return copy;

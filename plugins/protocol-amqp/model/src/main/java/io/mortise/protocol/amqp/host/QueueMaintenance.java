@@ -55,7 +55,8 @@ final class QueueMaintenance implements InternalPublisher.Events {
     /** The most recent settings, shared to save memory, because most queues have equal settings. */
     private volatile QueueSettings last = QueueSettings.of(FieldTable.EMPTY, Map.of());
 
-    QueueMaintenance(VirtualHost host, TenantId tenant, ProtocolContext context) {
+    QueueMaintenance(
+            VirtualHost host, TenantId tenant, ProtocolContext context, RelayMetrics relayMetrics) {
         this.host = host;
         this.context = context;
         this.publisher =
@@ -77,7 +78,7 @@ final class QueueMaintenance implements InternalPublisher.Events {
                                         "mortise_amqp_dead_letters_held_total",
                                         "Dead letters that no queue accepted and that are retried"
                                                 + " later"));
-        this.relay = new RelayQueue(host, publisher, context);
+        this.relay = new RelayQueue(host, publisher, context, relayMetrics);
         this.expiry = new QueueExpiry(context.clock(), context.scheduler(), this::expire);
     }
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package io.mortise.protocol.amqp.host;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.mapping.Delay;
@@ -35,18 +37,22 @@ import java.util.function.BiConsumer;
 /**
  * Routes the messages of the {@link RelayQueue} through {@code amq.topic}, and copies each to the
  * queues and streams that do not read it themselves. A message is acknowledged when all its copies
- * are durable, so a crash can repeat it but not lose it. Confined to the lane of the publisher.
+ * are durable, so a crash can repeat it but not lose it.
+ *
+ * <p>If the broker is unavailable, all messages wait and keep their order. If only the settings of
+ * a target's topic refuse a copy, its message is <em>held</em>: it returns to the queue with a note
+ * of the missing copies, and later messages pass it. If the queue has no room for the note, all
+ * messages wait. Confined to the lane of the publisher.
  */
 final class RelayConsumer implements QueueListener {
     private static final int PREFETCH = 2_048;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MAX_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long DRAIN_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MAX_HOLD_SECONDS = 60;
 
     private final VirtualHost host;
     private final InternalPublisher publisher;
     private final ProtocolContext context;
-    private final BiConsumer<RelayConsumer, Throwable> onEnd;
+    private final Events events;
     private final QueueConsumer consumer;
     private final OutboundMapping mapping = new OutboundMapping();
 
@@ -55,7 +61,6 @@ final class RelayConsumer implements QueueListener {
 
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private long accepted;
-    private long acknowledged;
     private int appending;
     private boolean paused;
     private boolean closing;
@@ -66,33 +71,52 @@ final class RelayConsumer implements QueueListener {
      */
     private boolean repeating;
 
+    /** Callbacks for the owner of the consumer, invoked on the lane. */
+    interface Events {
+        /** Called once for each message, when it is first acknowledged or held. */
+        void routed();
+
+        /** Called for each refused attempt to append a copy. */
+        void refused();
+
+        /** Called if the broker closes the consumer. */
+        void ended(RelayConsumer consumer, Throwable reason);
+    }
+
     /** A message with copies that are not yet durable. */
     private static final class Original {
         private final long tag;
         private final long sequence;
-        private int missingCopies;
+        private final int returns;
+        private final boolean wasHeld;
 
-        Original(long tag, long sequence, int copies) {
-            this.tag = tag;
+        /** The copies that cannot succeed until an operator changes their topic. */
+        private final List<Copy> unacceptable = new ArrayList<>(0);
+
+        private int openCopies;
+
+        Original(QueueDelivery delivery, long sequence) {
+            this.tag = delivery.tag();
             this.sequence = sequence;
-            this.missingCopies = copies;
+            this.returns = delivery.returns();
+            this.wasHeld = delivery.note() != null;
         }
     }
 
     /** A copy for one queue. It owns one reference to the payload, for a further attempt. */
-    private record Copy(Original original, String queue, Message message) {}
+    private record Copy(Original original, String queue, long dueMillis, Message message) {}
 
-    /** Starts consuming. {@code onEnd} is called if the broker closes the consumer. */
+    /** Starts consuming. */
     RelayConsumer(
             VirtualHost host,
             Queue queue,
             InternalPublisher publisher,
             ProtocolContext context,
-            BiConsumer<RelayConsumer, Throwable> onEnd) {
+            Events events) {
         this.host = host;
         this.publisher = publisher;
         this.context = context;
-        this.onEnd = onEnd;
+        this.events = events;
         this.consumer = queue.consume(new ConsumerSpec(publisher.lane(), PREFETCH, 0, true), this);
     }
 
@@ -102,19 +126,25 @@ final class RelayConsumer implements QueueListener {
             paused = true;
             return false;
         }
-        accepted++;
-        long tag = delivery.tag();
+        var original = new Original(delivery, ++accepted);
         StoredMessage message = delivery.stored();
-        boolean isRouted = message.reserved(HeaderNames.AMQP.charAt(2)) != null;
-        if (isRouted || !relay(message, tag)) {
+        byte[] note = delivery.note();
+        List<Copy> copies =
+                copies(original, message, note == null ? route(message) : CopyPlan.fromNote(note));
+        original.openCopies = copies.size();
+        copies.forEach(this::append);
+        if (copies.isEmpty()) {
             // The consumer knows the tag only after this call has returned.
-            publisher.lane().execute(() -> acknowledge(tag));
+            publisher.lane().execute(() -> settle(original));
         }
         return true;
     }
 
-    /** Appends the copies of a borrowed message, and returns false if it needs none. */
-    private boolean relay(StoredMessage message, long tag) {
+    /** Routes a borrowed message, unless AMQP has done so when it was published. */
+    private CopyPlan route(StoredMessage message) {
+        if (message.reserved(HeaderNames.AMQP.charAt(2)) != null) {
+            return CopyPlan.NONE;
+        }
         mapping.load(message);
         String key = mapping.routingKey();
         BasicProperties properties = BasicProperties.read(mapping.properties().duplicate());
@@ -127,27 +157,38 @@ final class RelayConsumer implements QueueListener {
                         key,
                         properties,
                         message.payload());
-        List<String> queues = route.queues().stream().filter(it -> !host.reads(it, route)).toList();
-        if (queues.isEmpty()) {
-            return false;
+        Map<String, Long> queues = new LinkedHashMap<>();
+        for (String queue : route.queues()) {
+            if (!host.reads(queue, route)) {
+                long delayMillis = route.delayed().contains(queue) ? Delay.millis(properties) : 0;
+                queues.put(queue, delayMillis > 0 ? context.clock().wallMillis() + delayMillis : 0);
+            }
         }
-        var original = new Original(tag, accepted, queues.size());
+        return new CopyPlan(queues);
+    }
+
+    private List<Copy> copies(Original original, StoredMessage message, CopyPlan plan) {
+        if (plan.dueMillisByQueue().isEmpty()) {
+            return List.of();
+        }
         List<Header> headers = RelayedCopy.headers(message);
-        for (String queue : queues) {
-            long delayMillis = route.delayed().contains(queue) ? Delay.millis(properties) : 0;
-            var copy =
-                    new Message(
-                            host.addressOf(queue),
-                            message.payload().retainedDuplicate(),
-                            delayMillis > 0
-                                    ? Delay.due(headers, context.clock().wallMillis() + delayMillis)
-                                    : headers,
-                            (byte) 1,
-                            false,
-                            message.remainingExpirySeconds());
-            append(new Copy(original, queue, copy));
+        List<Copy> copies = new ArrayList<>();
+        for (Map.Entry<String, Long> entry : plan.dueMillisByQueue().entrySet()) {
+            String queue = entry.getKey();
+            long dueMillis = entry.getValue();
+            if (!original.wasHeld || host.queue(queue) != null) {
+                var copy =
+                        new Message(
+                                host.addressOf(queue),
+                                message.payload().retainedDuplicate(),
+                                dueMillis > 0 ? Delay.due(headers, dueMillis) : headers,
+                                (byte) 1,
+                                false,
+                                message.remainingExpirySeconds());
+                copies.add(new Copy(original, queue, dueMillis, copy));
+            }
         }
-        return true;
+        return copies;
     }
 
     private void append(Copy copy) {
@@ -167,12 +208,15 @@ final class RelayConsumer implements QueueListener {
     private void appended(Copy copy, @Nullable Refusal refusal) {
         appending--;
         if (refusal == null || host.queue(copy.queue()) == null) {
-            finish(copy);
+            copy.message().payload().release();
+            finish(copy.original());
         } else if (refusal.reason().remedy() == Remedy.FIX_REQUEST) {
-            // No further attempt can succeed, and waiting would block the other queues.
+            events.refused();
             host.warnings().copyRefused(copy.queue(), refusal.message());
-            finish(copy);
+            copy.original().unacceptable.add(copy);
+            finish(copy.original());
         } else {
+            events.refused();
             refused.add(copy);
             repeating = true;
         }
@@ -186,16 +230,38 @@ final class RelayConsumer implements QueueListener {
         }
     }
 
-    private void finish(Copy copy) {
-        copy.message().payload().release();
-        if (--copy.original().missingCopies == 0) {
-            acknowledge(copy.original().tag);
+    private void finish(Original original) {
+        if (--original.openCopies == 0) {
+            settle(original);
         }
     }
 
-    private void acknowledge(long tag) {
-        acknowledged++;
-        consumer.acknowledge(tag);
+    private void settle(Original original) {
+        if (original.unacceptable.isEmpty()) {
+            consumer.acknowledge(original.tag);
+        } else if (!hold(original)) {
+            original.openCopies = original.unacceptable.size();
+            refused.addAll(original.unacceptable);
+            original.unacceptable.clear();
+            repeating = true;
+            return;
+        }
+        if (!original.wasHeld) {
+            events.routed();
+        }
+    }
+
+    /** Holds a message for longer each time. Returns false if there is no room for its note. */
+    private boolean hold(Original original) {
+        Map<String, Long> missing = new LinkedHashMap<>();
+        original.unacceptable.forEach(it -> missing.put(it.queue(), it.dueMillis()));
+        if (!consumer.setNote(original.tag, new CopyPlan(missing).toNote())) {
+            return false;
+        }
+        original.unacceptable.forEach(it -> it.message().payload().release());
+        long seconds = Math.min(MAX_HOLD_SECONDS, 1L << Math.min(original.returns, Integer.SIZE));
+        consumer.retryAfter(original.tag, TimeUnit.SECONDS.toMillis(seconds), true);
+        return true;
     }
 
     private void repeatRefused() {
@@ -213,35 +279,6 @@ final class RelayConsumer implements QueueListener {
             paused = false;
             consumer.resume();
         }
-    }
-
-    /** See {@link RelayQueue#drained}. May be called from any thread. */
-    CompletionStage<Void> drained() {
-        var drained = new CompletableFuture<Void>();
-        context.scheduler().schedule(() -> drained.complete(null), MAX_DRAIN_NANOS);
-        publisher.lane().execute(() -> awaitDrained(drained));
-        return drained;
-    }
-
-    /**
-     * A consumer also counts as caught up when it is full or paused, so those cases are repeated.
-     */
-    private void awaitDrained(CompletableFuture<Void> drained) {
-        if (closing || drained.isDone()) {
-            drained.complete(null);
-            return;
-        }
-        boolean wasPaused = paused;
-        long acknowledgedBefore = acknowledged;
-        consumer.caughtUp()
-                .thenRun(
-                        () -> {
-                            if (wasPaused || paused || accepted - acknowledgedBefore >= PREFETCH) {
-                                later(() -> awaitDrained(drained), DRAIN_CHECK_NANOS);
-                            } else {
-                                drained.complete(null);
-                            }
-                        });
     }
 
     private void later(Runnable task, long nanos) {
@@ -262,7 +299,11 @@ final class RelayConsumer implements QueueListener {
 
     /** The originals of refused copies stay in the queue. */
     private void stop() {
-        refused.forEach(it -> it.message().payload().release());
+        for (Copy copy : refused) {
+            copy.message().payload().release();
+            copy.original().unacceptable.forEach(it -> it.message().payload().release());
+            copy.original().unacceptable.clear();
+        }
         refused.clear();
         consumer.settled()
                 .whenComplete(
@@ -276,6 +317,6 @@ final class RelayConsumer implements QueueListener {
     public void closed(Refusal reason) {
         close();
         stopped.complete(null);
-        onEnd.accept(this, reason.asException());
+        events.ended(this, reason.asException());
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package io.mortise.protocol.amqp.host;
+import io.mortise.protocol.amqp.codec.FieldTable;
 
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.routing.Binding;
@@ -31,16 +32,22 @@ import java.util.function.Supplier;
 /**
  * The hidden queue that collects messages for the streams and exchanges that are bound to {@code
  * amq.topic}. Other protocols publish without AMQP's routing, so a {@link RelayConsumer} routes
- * their messages afterwards. The queue has the filters of these bindings, and exists only while
- * there is one.
+ * their messages afterwards. The queue has the filters of these bindings, and selects every shared
+ * address if {@code amq.topic} has an alternate exchange. It exists while it has a filter or a
+ * message.
  *
  * <p>The state is confined to the lane of the publisher. Methods may be called from any thread
  * unless they say otherwise.
  */
-final class RelayQueue {
+final class RelayQueue implements RelayConsumer.Events {
     private static final Logger LOG = LoggerFactory.getLogger(RelayQueue.class);
     private static final String NAME = QueueSpec.HIDDEN_PREFIX + "amq.topic";
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Stands for the alternate exchange, which may get any message. It is in no routing table. */
+    private static final Binding ALTERNATE =
+            new Binding(Exchange.AMQ_TOPIC, false, Exchange.DEFAULT, "#", FieldTable.EMPTY);
 
     /**
      * Two versions of the plugin consume during an upgrade, and only one at a time keeps the order.
@@ -51,12 +58,13 @@ final class RelayQueue {
     private final VirtualHost host;
     private final InternalPublisher publisher;
     private final ProtocolContext context;
+    private final RelayMetrics metrics;
     private final Map<QueueFilter, Set<Binding>> bindingsByFilter = new HashMap<>();
 
     /** Completes when all requested changes of the broker's queue have ended. It never fails. */
     private CompletionStage<Void> changes = CompletableFuture.completedFuture(null);
 
-    private volatile @Nullable RelayConsumer consumer;
+    private @Nullable RelayConsumer consumer;
 
     /**
      * True from the first {@link #adopt} on the node that leads the queues until {@link #close}.
@@ -64,11 +72,18 @@ final class RelayQueue {
     private volatile boolean running;
 
     private boolean retryScheduled;
+    private boolean sampleScheduled;
+    private long routedCount;
 
-    RelayQueue(VirtualHost host, InternalPublisher publisher, ProtocolContext context) {
+    // Guarded by this object.
+    private boolean hasAlternate;
+    private CompletionStage<Void> alternateFollowed = CompletableFuture.completedFuture(null);
+
+    RelayQueue(VirtualHost host, InternalPublisher publisher, ProtocolContext context, RelayMetrics metrics) {
         this.host = host;
         this.publisher = publisher;
         this.context = context;
+        this.metrics = metrics;
         host.table().onBindingChange(this::changed);
     }
 
@@ -84,16 +99,20 @@ final class RelayQueue {
             return;
         }
         host.table().bindings().stream().filter(this::isRelayed).forEach(this::track);
+        if (exists(ALTERNATE)) {
+            track(ALTERNATE);
+        }
         Set<QueueFilter> filters = new HashSet<>(bindingsByFilter.keySet());
-        Queue stored = context.queues().find(host.tenant(), NAME);
+        Queue stored = stored();
         if (stored != null) {
             filters.addAll(stored.filters());
+            enqueue(() -> open().thenApply(_ -> null));
         }
-        if (bindingsByFilter.isEmpty()) {
-            enqueue(this::deleteQueue);
-        } else {
-            filters.forEach(this::update);
-        }
+        filters.forEach(this::update);
+    }
+
+    private @Nullable Queue stored() {
+        return context.queues().find(host.tenant(), NAME);
     }
 
     /**
@@ -117,14 +136,24 @@ final class RelayQueue {
     }
 
     /**
-     * Completes when the messages that were acknowledged before this call have been routed, or
-     * after a timeout, so that a change of an exchange or of its bindings does not apply to them.
+     * Completes when the messages that were acknowledged before this call have been routed, so that
+     * a change of an exchange or of its bindings does not apply to them. See {@link RelayDrain}.
      */
     CompletionStage<Void> drained(String exchange, Executor executor) {
-        RelayConsumer current = consumer;
-        return current == null || !host.table().reaches(Exchange.AMQ_TOPIC, exchange)
+        Queue stored = running ? stored() : null;
+        return stored == null || !host.table().reaches(Exchange.AMQ_TOPIC, exchange)
                 ? CompletableFuture.completedFuture(null)
-                : current.drained().thenApplyAsync(it -> it, executor);
+                : drain(stored).whenCompleteAsync((_, _) -> {}, executor);
+    }
+
+    /** Like {@link #drained(String, Executor)}, for a change that may concern any exchange. */
+    CompletionStage<Void> drained() {
+        Queue stored = running ? stored() : null;
+        return stored == null ? CompletableFuture.completedFuture(null) : drain(stored);
+    }
+
+    private CompletionStage<Void> drain(Queue queue) {
+        return new RelayDrain(queue, () -> routedCount, context, publisher.lane()).start();
     }
 
     /** Called when a binding may have entered or left the routing table. */
@@ -134,20 +163,59 @@ final class RelayQueue {
         }
     }
 
+    /**
+     * Called when the alternate exchanges may have changed.
+     *
+     * @return a stage that completes when the queue has followed the change. It never fails
+     */
+    synchronized CompletionStage<Void> alternatesChanged() {
+        if (hasAlternate != exists(ALTERNATE)) {
+            hasAlternate = !hasAlternate;
+            alternateFollowed = afterChanges(() -> follow(ALTERNATE));
+        }
+        return alternateFollowed;
+    }
+
+    /** Runs a task on the lane, and completes when the changes that it requests have ended. */
+    private CompletionStage<Void> afterChanges(Runnable task) {
+        if (!running) {
+            publisher.lane().execute(task); // The adoption may be running.
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            task.run();
+                            return changes;
+                        },
+                        publisher.lane())
+                .thenCompose(it -> it);
+    }
+
+    private boolean exists(Binding binding) {
+        return binding.equals(ALTERNATE)
+                ? host.table().alternateOf(Exchange.AMQ_TOPIC) != null
+                : host.table().has(binding);
+    }
+
     private void follow(Binding binding) {
         if (!running) {
             return;
         }
         QueueFilter filter = filter(binding);
-        Set<Binding> tracked = bindingsByFilter.get(filter);
-        if (host.table().has(binding)) {
-            if (isRelayed(binding)) {
-                track(binding);
-                if (tracked == null) {
-                    update(filter);
-                }
+        if (!exists(binding)) {
+            untrack(binding, filter);
+        } else if (isRelayed(binding)) {
+            boolean isNew = !bindingsByFilter.containsKey(filter);
+            track(binding);
+            if (isNew) {
+                update(filter);
             }
-        } else if (tracked != null && tracked.remove(binding) && tracked.isEmpty()) {
+        }
+    }
+
+    private void untrack(Binding binding, QueueFilter filter) {
+        Set<Binding> tracked = bindingsByFilter.get(filter);
+        if (tracked != null && tracked.remove(binding) && tracked.isEmpty()) {
             bindingsByFilter.remove(filter);
             update(filter);
         }
@@ -174,7 +242,7 @@ final class RelayQueue {
 
     /** Adds or removes a filter after the earlier changes, as the bindings then require. */
     private CompletionStage<Void> update(QueueFilter filter) {
-        return enqueue(() -> bindingsByFilter.isEmpty() ? deleteQueue() : apply(filter));
+        return enqueue(() -> apply(filter).thenCompose(_ -> deleteIfUnused()));
     }
 
     private CompletionStage<Void> enqueue(Supplier<CompletionStage<Void>> change) {
@@ -190,34 +258,99 @@ final class RelayQueue {
         return updated;
     }
 
-    private CompletionStage<Void> deleteQueue() {
-        Queue stored = context.queues().find(host.tenant(), NAME);
-        consumer = null;
-        return stored == null
-                ? CompletableFuture.completedFuture(null)
-                : stored.delete(false, false, publisher.lane()).thenApply(_ -> null);
-    }
-
-    private CompletionStage<Void> apply(QueueFilter filter) {
+    /** Deletes the queue if no binding needs it and all its messages have been copied. */
+    private CompletionStage<Void> deleteIfUnused() {
+        Queue stored = stored();
+        if (stored == null || !bindingsByFilter.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
         Executor lane = publisher.lane();
-        return context.queues()
-                .declare(new QueueSpec(host.tenant(), NAME, true, OPTIONS, Map.of()), lane)
+        return stored.counts(lane)
                 .thenComposeAsync(
-                        declared -> {
-                            Queue queue = declared.queue();
-                            if (consumer == null && running) {
-                                consumer =
-                                        new RelayConsumer(
-                                                host, queue, publisher, context, this::ended);
+                        counts -> {
+                            if (counts.ready() + counts.inFlight() + counts.delayed() > 0) {
+                                return CompletableFuture.completedFuture(null);
                             }
-                            return bindingsByFilter.containsKey(filter)
-                                    ? queue.addFilter(filter, lane)
-                                    : queue.removeFilter(filter, lane);
+                            consumer = null;
+                            return stored.delete(false, false, lane).thenApply(_ -> null);
                         },
                         lane);
     }
 
-    private void ended(RelayConsumer ended, Throwable reason) {
+    private CompletionStage<Void> apply(QueueFilter filter) {
+        if (!bindingsByFilter.containsKey(filter) && stored() == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Executor lane = publisher.lane();
+        return open().thenComposeAsync(
+                        queue ->
+                                bindingsByFilter.containsKey(filter)
+                                        ? queue.addFilter(filter, lane)
+                                        : queue.removeFilter(filter, lane),
+                        lane)
+                .thenApplyAsync(it -> it, lane);
+    }
+
+    /** Declares the queue, and consumes it unless the relay has stopped. */
+    private CompletionStage<Queue> open() {
+        Executor lane = publisher.lane();
+        return context.queues()
+                .declare(new QueueSpec(host.tenant(), NAME, true, OPTIONS, Map.of()), lane)
+                .thenApplyAsync(
+                        declared -> {
+                            Queue queue = declared.queue();
+                            if (consumer == null && running) {
+                                consumer = new RelayConsumer(host, queue, publisher, context, this);
+                                scheduleSample();
+                            }
+                            return queue;
+                        },
+                        lane);
+    }
+
+    private void scheduleSample() {
+        if (!sampleScheduled) {
+            sampleScheduled = true;
+            context.scheduler().schedule(() -> publisher.lane().execute(this::sample), SAMPLE_NANOS);
+        }
+    }
+
+    /** Updates the metrics, and deletes a queue that has been kept only for its last messages. */
+    private void sample() {
+        Queue stored = running ? stored() : null;
+        if (stored == null) {
+            sampleScheduled = false;
+            metrics.forget(this);
+            return;
+        }
+        CompletionStage<Void> cleaned =
+                bindingsByFilter.isEmpty() ? enqueue(this::deleteIfUnused) : changes;
+        Executor lane = publisher.lane();
+        var _ =
+                cleaned.thenCompose(_ -> stored.counts(lane))
+                        .whenCompleteAsync(
+                                (counts, failure) -> {
+                                    if (failure == null) {
+                                        metrics.sampled(this, counts);
+                                    }
+                                    sampleScheduled = false;
+                                    scheduleSample();
+                                },
+                                lane);
+    }
+
+    @Override
+    public void routed() {
+        routedCount++;
+    }
+
+    @Override
+    public void refused() {
+        metrics.refused();
+    }
+
+    @Override
+    public void ended(RelayConsumer ended, Throwable reason) {
         if (ended.equals(consumer)) {
             consumer = null;
             retry(reason);
@@ -255,6 +388,7 @@ final class RelayQueue {
      */
     CompletionStage<Void> close() {
         running = false;
+        metrics.forget(this);
         RelayConsumer current = consumer;
         consumer = null;
         return current == null ? changes : current.close().thenCombine(changes, (_, _) -> null);

@@ -101,7 +101,8 @@ public final class VirtualHost {
             ProtocolContext context,
             Supplier<HostMetadata> metadata,
             Traffic traffic,
-            CopyMarks copyMarks) {
+            CopyMarks copyMarks,
+            RelayMetrics relayMetrics) {
         this.metadata = metadata;
         this.traffic = traffic;
         this.tenant = tenant;
@@ -121,9 +122,9 @@ public final class VirtualHost {
         this.clock = context.clock();
         this.featureLevel = context.broker()::featureLevel;
         this.limits = new HostLimits(name, context.broker().memory());
-        this.policies = new Policies(tenant, definitions, limits, () -> applied);
+        this.policies = new Policies(tenant, definitions, limits, () -> keeper().relay().drained(), () -> applied);
         this.topicPermissions = new TopicPermissions(tenant, definitions, context.accessControl());
-        this.keeper = new QueueMaintenance(this, tenant, context);
+        this.keeper = new QueueMaintenance(this, tenant, context, relayMetrics);
         this.streams = new Streams(tenant, topics, queues);
         SYSTEM_EXCHANGES.forEach(table::add);
     }
@@ -547,7 +548,7 @@ public final class VirtualHost {
                     if (source != null) {
                         warnings.bound(source, binding, queue != null && queue.isStream());
                     }
-                    Supplier<CompletionStage<Void>> adding = () -> add(binding, queue, executor);
+                    Supplier<CompletionStage<Void>> adding = () -> keeper.relay().drained(binding.source(), executor).thenCompose(_ -> add(binding, queue, executor));
                     return queue != null && queue.isStream()
                             ? admitCopies(queue).thenComposeAsync(_ -> adding.get(), executor)
                             : adding.get();
@@ -580,7 +581,13 @@ public final class VirtualHost {
                 isDurable(binding)
                         ? durables.bind(binding, filter, executor)
                         : filter.thenRun(() -> transients.bind(binding));
-        return added.whenComplete((_, _) -> relay.changed(binding));
+        return added.whenComplete(
+                (_, failure) -> {
+                    relay.changed(binding);
+                    if (failure != null && !table.has(binding)) {
+                        filters.remove(binding, new Removed(List.of(), List.of()), queue, executor);
+                    }
+                });
     }
 
     /** Removes a binding. A missing binding is not an error. */
@@ -774,13 +781,13 @@ public final class VirtualHost {
     // Policies
 
     private void applyPolicies() {
-        applied = keeper.apply(queues());
         table.alternates(
                 exchange ->
                         policies.ofExchange(exchange).definition().get("alternate-exchange")
                                         instanceof String alternate
                                 ? alternate
                                 : null);
+        applied = all(List.of(keeper.apply(queues()), keeper.relay().alternatesChanged()));
     }
 
     // Committed definitions, applied one call at a time. At startup they arrive in any order.

@@ -60,6 +60,7 @@ public final class VirtualHosts implements AutoCloseable {
     private final DeclaredHosts declared;
     private final GlobalParameters parameters;
     private final CopyMarks copyMarks;
+    private final RelayMetrics relayMetrics;
     private final Registration markSweeps;
     private final Registration levelChecks;
     private final Registration changes;
@@ -78,6 +79,7 @@ public final class VirtualHosts implements AutoCloseable {
         this.declared = new DeclaredHosts(context.definitions());
         this.parameters = new GlobalParameters(context.definitions(), context.broker().clusterId());
         this.copyMarks = new CopyMarks(context.definitions(), context.broker()::featureLevel);
+        this.relayMetrics = new RelayMetrics(context.metrics());
         this.hasPatterns = supportsPatterns();
         this.changes = context.definitions().onChange(new Follower()::changed);
         TransientDefinitions transients = context.transientDefinitions();
@@ -131,7 +133,12 @@ public final class VirtualHosts implements AutoCloseable {
                         tenant,
                         it ->
                                 new VirtualHost(
-                                        it, context, () -> declared.of(it), traffic, copyMarks));
+                                        it,
+                                        context,
+                                        () -> declared.of(it),
+                                        traffic,
+                                        copyMarks,
+                                        relayMetrics));
         if (started) {
             host.start();
         }
@@ -377,6 +384,7 @@ public final class VirtualHosts implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
+        relayMetrics.close();
         markSweeps.close();
         levelChecks.close();
         abandonedTopics.close();

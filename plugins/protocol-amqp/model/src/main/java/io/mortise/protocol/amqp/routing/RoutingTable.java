@@ -162,6 +162,17 @@ public final class RoutingTable {
         }
     }
 
+    /** Returns the alternate exchange that an argument or a policy gives an exchange, or null. */
+    public @Nullable String alternateOf(String exchange) {
+        lock.readLock().lock();
+        try {
+            Node node = exchanges.get(exchange);
+            return node == null ? null : node.alternate;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
     private @Nullable String alternate(Exchange exchange) {
         String declared = exchange.alternate();
         return declared == null ? alternates.apply(exchange.name()) : declared;

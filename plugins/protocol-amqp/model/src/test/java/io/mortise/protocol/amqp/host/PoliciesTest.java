@@ -31,6 +31,7 @@ class PoliciesTest {
                         TenantId.DEFAULT,
                         definitions,
                         new HostLimits("/", MemoryBudget.UNLIMITED),
+                        () -> CompletableFuture.completedFuture(null),
                         () -> CompletableFuture.completedFuture(null));
         definitions.onChange(
                 (name, text) -> StoredDefinition.read(name, text, new Follower(following)));

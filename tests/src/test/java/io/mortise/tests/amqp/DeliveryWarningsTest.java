@@ -134,16 +134,17 @@ class DeliveryWarningsTest {
 
     @Test
     void bindingsThatCanMissMessagesAreReported() throws Exception {
-        declare("literal", Map.of());
         declare("wildcard", Map.of());
-        channel.exchangeDeclare(
-                "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "topic"));
-        channel.queueBind("literal", "later", "plant.#");
-        channel.queueBind("wildcard", "later", "plant.#.temp");
-        assertThat(warningsWith("not when it is due"))
+        for (String exchange : List.of("first", "second")) {
+            channel.exchangeDeclare(
+                    exchange, "x-delayed-message", true, false, Map.of("x-delayed-type", "topic"));
+            channel.queueBind("wildcard", exchange, "plant.#.temp");
+        }
+        channel.exchangeBind("second", "amq.fanout", "");
+        assertThat(warningsWith("not when they are due"))
                 .singleElement()
                 .asString()
-                .contains("'wildcard'");
+                .contains("'second'");
     }
 
     private void declare(String queue, Map<String, Object> arguments) throws IOException {

@@ -12,6 +12,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.tests.cluster.SingleNode;
 
@@ -25,8 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -139,6 +142,63 @@ class TimersTest {
         advance(50);
 
         assertThat(deliveries.take().getBody()).asString(UTF_8).isEqualTo("late");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void everyKindOfBindingAppliesWhenAMessageIsDue(boolean durable) throws Exception {
+        channel.exchangeDeclare(
+                "later", "x-delayed-message", durable, false, Map.of("x-delayed-type", "topic"));
+        channel.exchangeBind("amq.headers", "later", "#");
+        var receivers = new CopyOnWriteArrayList<String>();
+        for (String queue : List.of("unbound", "filter", "pattern", "headers", "copied")) {
+            channel.queueDeclare(queue, true, false, false, null);
+            channel.basicConsume(queue, true, queue, (tag, _) -> receivers.add(tag), _ -> {});
+        }
+        channel.queueBind("unbound", "later", "#.temp");
+        channel.confirmSelect();
+        publish(
+                "later",
+                "plant.a.temp",
+                "late",
+                Map.of("x-delay", 700, "site", "eu", "BCC", List.of("audit")));
+        channel.waitForConfirmsOrDie();
+
+        channel.queueUnbind("unbound", "later", "#.temp");
+        channel.queueBind("filter", "later", "plant.#");
+        channel.queueBind("filter", "amq.headers", "", Map.of("site", "eu"));
+        channel.queueBind("pattern", "later", "plant.#.temp");
+        channel.queueBind("headers", "amq.headers", "", Map.of("site", "eu"));
+        channel.queueBind("copied", "later", "audit");
+        passWithoutDelivery(699);
+        assertThat(receivers).isEmpty();
+        advance(50);
+
+        Await.until("the copies", () -> receivers.size() >= 4);
+        passWithoutDelivery(100);
+        assertThat(receivers).containsExactlyInAnyOrder("filter", "pattern", "headers", "copied");
+    }
+
+    @Test
+    void aLaterBindingLeadsNoUncheckedMessageThroughAmqTopic() throws Exception {
+        channel.exchangeDeclare(
+                "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
+        String queue = channel.queueDeclare().getQueue();
+        channel.queueBind(queue, "amq.topic", "k");
+        consume(queue);
+        channel.confirmSelect();
+        publish("later", "k", "unchecked", Map.of("x-delay", 100));
+        channel.waitForConfirmsOrDie();
+        channel.exchangeBind("amq.topic", "later", "");
+        publish("later", "k", "checked", Map.of("x-delay", 200));
+        channel.waitForConfirmsOrDie();
+
+        advance(250);
+
+        Delivery late = deliveries.take();
+        assertThat(late.getBody()).asString(UTF_8).isEqualTo("checked");
+        assertThat(late.getEnvelope().getExchange()).isEqualTo("later");
+        assertThat(late.getProperties().getHeaders()).containsEntry("x-delay", -200L);
     }
 
     private void advance(long millis) {

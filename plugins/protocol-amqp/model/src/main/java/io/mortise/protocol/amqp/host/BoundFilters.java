@@ -78,11 +78,9 @@ final class BoundFilters {
         if (source == null || queue == null || filter == null) {
             return CompletableFuture.completedFuture(null);
         }
-        String topic = Addresses.topic(source);
-        CompletionStage<Void> ready =
-                topic == null ? CompletableFuture.completedFuture(null) : topic(topic, executor);
         CompletionStage<Void> added =
-                ready.thenCompose(_ -> queue.queue().addFilter(filter, executor));
+                topicOf(source, executor)
+                        .thenCompose(_ -> queue.queue().addFilter(filter, executor));
         // A cached route may still have a copy in place of the pattern's filter.
         return binding.isPattern() ? added.thenRun(table::outdate) : added;
     }
@@ -197,6 +195,12 @@ final class BoundFilters {
             }
         }
         return table.exchange(binding.source());
+    }
+
+    /** Creates the topic of an exchange, if it has one and that does not exist. */
+    CompletionStage<Void> topicOf(Exchange exchange, Executor executor) {
+        String topic = Addresses.topic(exchange);
+        return topic == null ? CompletableFuture.completedFuture(null) : topic(topic, executor);
     }
 
     /** Creates the topic of the default exchange if it does not exist. */

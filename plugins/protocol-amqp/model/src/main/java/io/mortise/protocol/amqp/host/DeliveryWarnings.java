@@ -185,23 +185,21 @@ public final class DeliveryWarnings {
     void copyRefused(String queue, String reason) {
         String message =
                 "Queue '{}' in vhost '{}' cannot accept a message: {}. The message is held and"
-                        + " retried, and later ones may pass it. Change the settings of the queue's topic";
+                        + " retried, and later ones may pass it. Change the settings of the queue's"
+                        + " topic";
         if (isFirst(message, queue)) {
             LOG.warn(message, printable(queue), host, printable(reason));
         }
     }
 
-    /** Called for a new binding. */
-    void bound(Exchange source, Binding binding, boolean toStream) {
-        if (binding.isFilter(source.matching()) && !toStream) {
-            return;
-        }
-        if (source.type() == ExchangeType.DELAYED_MESSAGE) {
+    /** Called for the destination of a new binding between exchanges. */
+    void boundTo(Exchange destination) {
+        if (destination.type() == ExchangeType.DELAYED_MESSAGE) {
             warn(
-                    "A binding of a delayed exchange to '{}' in vhost '{}' applies when a message"
-                            + " is published, not when it is due. It does not get messages that are"
-                            + " already waiting",
-                    binding.destination());
+                    "Delayed exchange '{}' in vhost '{}' is bound to another exchange. Its bindings"
+                            + " apply to the messages of that exchange when they are published, not"
+                            + " when they are due",
+                    destination.name());
         }
     }
 

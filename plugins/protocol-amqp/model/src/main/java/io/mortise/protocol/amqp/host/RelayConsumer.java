@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package io.mortise.protocol.amqp.host;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
+import io.mortise.protocol.amqp.mapping.Deaths;
+import io.mortise.protocol.amqp.mapping.DeferredRouting;
 import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.mapping.RelayedCopy;
+import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.Route;
 import io.mortise.spi.Refusal;
@@ -28,14 +29,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /**
- * Routes the messages of the {@link RelayQueue} through {@code amq.topic}, and copies each to the
+ * Routes the messages of the {@link RelayQueue} through their exchange, and copies each to the
  * queues and streams that do not read it themselves. A message is acknowledged when all its copies
  * are durable, so a crash can repeat it but not lose it.
  *
@@ -142,10 +144,42 @@ final class RelayConsumer implements QueueListener {
 
     /** Routes a borrowed message, unless AMQP has done so when it was published. */
     private CopyPlan route(StoredMessage message) {
-        if (message.reserved(HeaderNames.AMQP.charAt(2)) != null) {
-            return CopyPlan.NONE;
+        DeferredRouting deferred = DeferredRouting.of(message);
+        if (deferred != null) {
+            return routeDue(message, deferred);
         }
+        return message.reserved(HeaderNames.AMQP.charAt(2)) == null
+                ? routeForeign(message)
+                : CopyPlan.NONE;
+    }
+
+    private CopyPlan routeDue(StoredMessage message, DeferredRouting deferred) {
         mapping.load(message);
+        String exchange = mapping.exchange();
+        String key = mapping.routingKey();
+        RoutingKeys keys = mapping.keys(message);
+        BasicProperties properties = BasicProperties.read(mapping.properties().duplicate());
+        Route route =
+                deferred.mayPassAmqTopic()
+                        ? host.route(exchange, key, keys.more(), properties)
+                        : host.table()
+                                .routeAvoidingAmqTopic(exchange, key, keys.more(), properties);
+        Map<String, Long> queues = new LinkedHashMap<>();
+        for (String queue : route.queues()) {
+            if (!host.reads(queue, route)
+                    && !deferred.refusedBy().contains(queue)
+                    && !(keys.died() && Deaths.isCycle(properties.headers(), queue))) {
+                queues.put(queue, 0L);
+            }
+        }
+        return new CopyPlan(queues);
+    }
+
+    private CopyPlan routeForeign(StoredMessage message) {
+        mapping.load(message);
+        if (!mapping.exchange().equals(Exchange.AMQ_TOPIC)) {
+            return CopyPlan.NONE; // It was written to the topic of a delayed exchange.
+        }
         String key = mapping.routingKey();
         BasicProperties properties = BasicProperties.read(mapping.properties().duplicate());
         Route route = host.route(Exchange.AMQ_TOPIC, key, List.of(), properties);

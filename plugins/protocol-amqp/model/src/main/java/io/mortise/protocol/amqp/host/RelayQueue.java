@@ -2,11 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package io.mortise.protocol.amqp.host;
-import io.mortise.protocol.amqp.codec.FieldTable;
 
+import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueFilter;
@@ -25,9 +26,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The hidden queue that collects messages for the streams and exchanges that are bound to {@code
@@ -35,6 +38,8 @@ import java.util.function.Supplier;
  * their messages afterwards. The queue has the filters of these bindings, and selects every shared
  * address if {@code amq.topic} has an alternate exchange. It exists while it has a filter or a
  * message.
+ *
+ * <p>The queue also reads each delayed exchange, whose messages are routed when they are due.
  *
  * <p>The state is confined to the lane of the publisher. Methods may be called from any thread
  * unless they say otherwise.
@@ -60,6 +65,10 @@ final class RelayQueue implements RelayConsumer.Events {
     private final ProtocolContext context;
     private final RelayMetrics metrics;
     private final Map<QueueFilter, Set<Binding>> bindingsByFilter = new HashMap<>();
+    private final Map<String, Exchange> delayedExchanges = new HashMap<>();
+
+    /** The delayed exchanges whose filter the queue has. May be read by any thread. */
+    private final Set<String> readExchanges = ConcurrentHashMap.newKeySet();
 
     /** Completes when all requested changes of the broker's queue have ended. It never fails. */
     private CompletionStage<Void> changes = CompletableFuture.completedFuture(null);
@@ -79,12 +88,17 @@ final class RelayQueue implements RelayConsumer.Events {
     private boolean hasAlternate;
     private CompletionStage<Void> alternateFollowed = CompletableFuture.completedFuture(null);
 
-    RelayQueue(VirtualHost host, InternalPublisher publisher, ProtocolContext context, RelayMetrics metrics) {
+    RelayQueue(
+            VirtualHost host,
+            InternalPublisher publisher,
+            ProtocolContext context,
+            RelayMetrics metrics) {
         this.host = host;
         this.publisher = publisher;
         this.context = context;
         this.metrics = metrics;
         host.table().onBindingChange(this::changed);
+        host.table().onExchangeChange(this::exchangeChanged);
     }
 
     /**
@@ -104,9 +118,18 @@ final class RelayQueue implements RelayConsumer.Events {
         }
         Set<QueueFilter> filters = new HashSet<>(bindingsByFilter.keySet());
         Queue stored = stored();
+        Set<QueueFilter> existing = stored == null ? Set.of() : Set.copyOf(stored.filters());
         if (stored != null) {
-            filters.addAll(stored.filters());
+            filters.addAll(existing);
             enqueue(() -> open().thenApply(_ -> null));
+        }
+        for (Exchange exchange : host.table().exchanges()) {
+            if (isDelayed(exchange)) {
+                followExchange(exchange.name());
+                if (existing.contains(filter(exchange))) {
+                    readExchanges.add(exchange.name());
+                }
+            }
         }
         filters.forEach(this::update);
     }
@@ -141,9 +164,14 @@ final class RelayQueue implements RelayConsumer.Events {
      */
     CompletionStage<Void> drained(String exchange, Executor executor) {
         Queue stored = running ? stored() : null;
-        return stored == null || !host.table().reaches(Exchange.AMQ_TOPIC, exchange)
+        return stored == null || !routesThrough(exchange)
                 ? CompletableFuture.completedFuture(null)
                 : drain(stored).whenCompleteAsync((_, _) -> {}, executor);
+    }
+
+    private boolean routesThrough(String exchange) {
+        return Stream.concat(Stream.of(Exchange.AMQ_TOPIC), readExchanges.stream())
+                .anyMatch(source -> host.table().reaches(source, exchange));
     }
 
     /** Like {@link #drained(String, Executor)}, for a change that may concern any exchange. */
@@ -174,6 +202,72 @@ final class RelayQueue implements RelayConsumer.Events {
             alternateFollowed = afterChanges(() -> follow(ALTERNATE));
         }
         return alternateFollowed;
+    }
+
+    /** Returns true if the relay routes the messages of a delayed exchange when they are due. */
+    boolean reads(String exchange) {
+        return readExchanges.contains(exchange);
+    }
+
+    /** Completes when a new exchange may be used. It never fails. */
+    CompletionStage<Void> prepare(Exchange exchange, Executor executor) {
+        return isDelayed(exchange)
+                ? afterChanges(() -> followExchange(exchange.name()))
+                        .thenApplyAsync(it -> it, executor)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private void exchangeChanged(Exchange exchange) {
+        if (isDelayed(exchange)) {
+            publisher.lane().execute(() -> followExchange(exchange.name()));
+        }
+    }
+
+    private void followExchange(String name) {
+        if (!running) {
+            return;
+        }
+        Exchange current = host.table().exchange(name);
+        Exchange former = delayedExchanges.get(name);
+        if (former != null && !former.equals(current)) {
+            delayedExchanges.remove(name);
+            readExchanges.remove(name);
+            untrack(allOf(former), filter(former));
+        }
+        if (current != null && isDelayed(current) && !readExchanges.contains(name)) {
+            delayedExchanges.put(name, current);
+            track(allOf(current), filter(current));
+            enqueue(() -> read(current));
+        }
+    }
+
+    private CompletionStage<Void> read(Exchange exchange) {
+        if (!exchange.equals(delayedExchanges.get(exchange.name()))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Executor lane = publisher.lane();
+        return host.createTopic(exchange, lane)
+                .thenComposeAsync(_ -> apply(filter(exchange)), lane)
+                .thenRunAsync(
+                        () -> {
+                            if (exchange.equals(delayedExchanges.get(exchange.name()))) {
+                                readExchanges.add(exchange.name());
+                            }
+                        },
+                        lane);
+    }
+
+    private static boolean isDelayed(Exchange exchange) {
+        return exchange.type() == ExchangeType.DELAYED_MESSAGE;
+    }
+
+    /** Returns the binding that stands for all those of an exchange. It is in no routing table. */
+    private static Binding allOf(Exchange exchange) {
+        return new Binding(exchange.name(), false, Exchange.DEFAULT, "#", FieldTable.EMPTY);
+    }
+
+    private static QueueFilter filter(Exchange delayed) {
+        return new QueueFilter(Addresses.filterOfExchange(delayed));
     }
 
     /** Runs a task on the lane, and completes when the changes that it requests have ended. */
@@ -227,7 +321,10 @@ final class RelayQueue implements RelayConsumer.Events {
     }
 
     private QueueFilter track(Binding binding) {
-        QueueFilter filter = filter(binding);
+        return track(binding, filter(binding));
+    }
+
+    private QueueFilter track(Binding binding, QueueFilter filter) {
         bindingsByFilter.computeIfAbsent(filter, _ -> HashSet.newHashSet(1)).add(binding);
         return filter;
     }
@@ -311,7 +408,8 @@ final class RelayQueue implements RelayConsumer.Events {
     private void scheduleSample() {
         if (!sampleScheduled) {
             sampleScheduled = true;
-            context.scheduler().schedule(() -> publisher.lane().execute(this::sample), SAMPLE_NANOS);
+            context.scheduler()
+                    .schedule(() -> publisher.lane().execute(this::sample), SAMPLE_NANOS);
         }
     }
 

@@ -1,13 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
-import io.mortise.protocol.amqp.mapping.EncodedOrigin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.DeferredRouting;
 import io.mortise.protocol.amqp.mapping.Delay;
+import io.mortise.protocol.amqp.mapping.EncodedOrigin;
 import io.mortise.protocol.amqp.mapping.InboundMapping;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.routing.Exchange;
@@ -43,6 +44,8 @@ import java.util.stream.Stream;
  * @param chosen whether the client chose the first address, in the address space that all protocols
  *     share
  * @param delayed the addresses for delivery after the message's delay
+ * @param deferred whether the only address is that of a delayed exchange, whose bindings apply when
+ *     the message is due
  * @param remembering the exchanges that keep the message for queues that are bound later
  * @param queues the queues that receive the message; if there are none, other protocols may still
  *     receive it
@@ -61,6 +64,7 @@ public record Targets(
         List<Address> addresses,
         boolean chosen,
         List<Address> delayed,
+        boolean deferred,
         List<String> remembering,
         Set<String> queues,
         List<DeclaredQueue> bounded,
@@ -88,15 +92,21 @@ public record Targets(
         List<String> mortal = new ArrayList<>(0);
         boolean toOlderQuorum = false;
         boolean delays = exchange.type() == ExchangeType.DELAYED_MESSAGE;
+        boolean deferred =
+                delays
+                        && shared != null
+                        && Delay.millis(properties) > 0
+                        && host.keeper().relay().reads(exchange.name());
         // A queue may be bound before a delayed message is due.
         boolean isRead =
                 exchange.name().equals(Exchange.AMQ_TOPIC)
+                        || deferred
                         || (delays
                                 && route.queues().isEmpty()
                                 && exchange.matching() != ExchangeType.HEADERS);
         Set<String> unserved = new LinkedHashSet<>();
         for (String name : route.queues()) {
-            if (shared != null && host.reads(name, route)) {
+            if (deferred || (shared != null && host.reads(name, route))) {
                 isRead = true;
             } else if (route.delayed().contains(name)) {
                 delayed.add(host.addressOf(name));
@@ -124,10 +134,11 @@ public record Targets(
         unserved.forEach(name -> addresses.add(host.addressOf(name)));
         boolean copiesOfTopic =
                 route.viaAmqTopic()
-                        && !(addresses.isEmpty()
-                                && delayed.isEmpty()
-                                && bounded.isEmpty()
-                                && route.remembering().isEmpty());
+                        && (deferred
+                                || !addresses.isEmpty()
+                                || !delayed.isEmpty()
+                                || !bounded.isEmpty()
+                                || !route.remembering().isEmpty());
         if (shared != null && isRead) {
             (delays ? delayed : addresses).add(0, shared);
         }
@@ -135,6 +146,7 @@ public record Targets(
                 List.copyOf(addresses),
                 shared != null && exchange.name().equals(Exchange.AMQ_TOPIC),
                 List.copyOf(delayed),
+                deferred,
                 route.remembering(),
                 route.queues(),
                 List.copyOf(bounded),
@@ -185,6 +197,7 @@ public record Targets(
                 addresses.stream().filter(needed).toList(),
                 chosen,
                 delayed.stream().filter(needed).toList(),
+                deferred,
                 remembering,
                 left,
                 bounded.stream().filter(it -> left.contains(it.name())).toList(),
@@ -225,6 +238,7 @@ public record Targets(
                 delays ? List.of() : to,
                 false,
                 delays ? to : List.of(),
+                false,
                 remembering,
                 Set.copyOf(left),
                 bounded.stream().filter(it -> !excluded.contains(it.name())).toList(),
@@ -282,6 +296,11 @@ public record Targets(
                                 HeaderNames.REFUSED_BY,
                                 queue.queue().spec().name().getBytes(UTF_8)));
             }
+        }
+        if (deferred) {
+            List<String> full = refusing.stream().map(DeclaredQueue::name).toList();
+            headers = new ArrayList<>(headers);
+            headers.add(new DeferredRouting(copiesOfTopic, full).header());
         }
         return keys == null ? headers : keys.addTo(headers);
     }

@@ -122,7 +122,13 @@ public final class VirtualHost {
         this.clock = context.clock();
         this.featureLevel = context.broker()::featureLevel;
         this.limits = new HostLimits(name, context.broker().memory());
-        this.policies = new Policies(tenant, definitions, limits, () -> keeper().relay().drained(), () -> applied);
+        this.policies =
+                new Policies(
+                        tenant,
+                        definitions,
+                        limits,
+                        () -> keeper().relay().drained(),
+                        () -> applied);
         this.topicPermissions = new TopicPermissions(tenant, definitions, context.accessControl());
         this.keeper = new QueueMaintenance(this, tenant, context, relayMetrics);
         this.streams = new Streams(tenant, topics, queues);
@@ -221,10 +227,16 @@ public final class VirtualHost {
         if (refusal != null) {
             return CompletableFuture.failedFuture(refusal);
         }
-        if (!wanted.durable()) {
-            return CompletableFuture.completedFuture(transients.add(wanted));
-        }
-        return durables.add(wanted, executor);
+        CompletionStage<Exchange> added =
+                wanted.durable()
+                        ? durables.add(wanted, executor)
+                        : CompletableFuture.completedFuture(transients.add(wanted));
+        return added.thenCompose(it -> keeper.relay().prepare(it, executor).thenApply(_ -> it));
+    }
+
+    /** Creates the topic of an exchange's messages if it does not exist. */
+    CompletionStage<Void> createTopic(Exchange exchange, Executor executor) {
+        return filters.topicOf(exchange, executor);
     }
 
     /** Deletes an exchange and its bindings. A missing exchange is not an error. */
@@ -544,11 +556,16 @@ public final class VirtualHost {
                         return CompletableFuture.failedFuture(refusal);
                     }
                     DeclaredQueue queue = binding.toQueue() ? queue(binding.destination()) : null;
-                    Exchange source = table.exchange(binding.source());
-                    if (source != null) {
-                        warnings.bound(source, binding, queue != null && queue.isStream());
+                    Exchange destination =
+                            binding.toQueue() ? null : table.exchange(binding.destination());
+                    if (destination != null) {
+                        warnings.boundTo(destination);
                     }
-                    Supplier<CompletionStage<Void>> adding = () -> keeper.relay().drained(binding.source(), executor).thenCompose(_ -> add(binding, queue, executor));
+                    Supplier<CompletionStage<Void>> adding =
+                            () ->
+                                    keeper.relay()
+                                            .drained(binding.source(), executor)
+                                            .thenCompose(_ -> add(binding, queue, executor));
                     return queue != null && queue.isStream()
                             ? admitCopies(queue).thenComposeAsync(_ -> adding.get(), executor)
                             : adding.get();

@@ -65,6 +65,11 @@ public final class Addresses {
         return new AddressFilter(DEFAULT_TOPIC + "/" + escape(queue));
     }
 
+    /** Returns the filter for all messages of an exchange other than {@code amq.topic}. */
+    public static AddressFilter filterOfExchange(Exchange exchange) {
+        return new AddressFilter(String.join("/", levels(exchange)) + "/#");
+    }
+
     /** The topic of a queue of type stream. */
     public static String topicOfStream(String queue) {
         return topicName(STREAM_PREFIX, queue);
@@ -76,7 +81,8 @@ public final class Addresses {
     }
 
     /**
-     * Returns the address of a message to an exchange, or null if it would be empty, too deep or too long.
+     * Returns the address of a message to an exchange, or null if it would be empty, too deep or
+     * too long.
      */
     public static @Nullable Address of(Exchange exchange, String routingKey) {
         if (exchange.name().equals(Exchange.DEFAULT)) {

@@ -85,6 +85,14 @@ public final class OutboundMapping {
         return routingKey;
     }
 
+    /** Returns all routing keys of the loaded message, which is passed again. */
+    public RoutingKeys keys(StoredMessage message) {
+        return RoutingKeys.read(
+                routingKey,
+                BasicProperties.read(properties.duplicate()).headers(),
+                message.reserved(HeaderNames.AMQP_KEYS.charAt(2)));
+    }
+
     /** Returns the encoded property flags and values. The buffer is borrowed. */
     public ByteBuf properties() {
         return properties;

@@ -26,8 +26,13 @@ public final class RelayedCopy {
 
     private RelayedCopy() {}
 
-    /** Returns the log headers for a copy of a message. */
+    /** Returns the log headers for a copy of a message. One of AMQP keeps its own origin. */
     public static List<Header> headers(StoredMessage original) {
+        if (original.reserved(HeaderNames.AMQP.charAt(2)) != null) {
+            List<Header> headers = new ArrayList<>(ReplayedLetter.unchangedHeaders(original));
+            headers.add(COPY);
+            return headers;
+        }
         List<Header> headers = new ArrayList<>(original.headers().size() + 3);
         for (Header header : original.headers()) {
             // A Kafka producer may use a reserved name, which the broker would trust in the copy.

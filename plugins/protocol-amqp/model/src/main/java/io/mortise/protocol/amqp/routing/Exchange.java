@@ -49,6 +49,9 @@ public record Exchange(
      * Returns true if the routing key alone determines the route of a message without CC and BCC.
      */
     boolean isDecidedByKey() {
+        if (type == ExchangeType.DELAYED_MESSAGE) {
+            return false; // The header x-delay decides when the bindings apply.
+        }
         return switch (matching()) {
             case HEADERS, RANDOM, LOCAL_RANDOM -> false;
             case CONSISTENT_HASH ->

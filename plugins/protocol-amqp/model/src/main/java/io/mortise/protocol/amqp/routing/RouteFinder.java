@@ -46,6 +46,12 @@ final class RouteFinder {
         this.properties = properties;
     }
 
+    /** Makes the message skip an exchange. */
+    RouteFinder avoiding(String exchange) {
+        seen.add(exchange);
+        return this;
+    }
+
     Route from(String first) {
         enter(first, false);
         while (!next.isEmpty()) {

@@ -38,6 +38,7 @@ public final class RoutingTable {
     private final Predicate<Exchange> knowsAllBindings;
     private Function<String, @Nullable String> alternates = _ -> null;
     private Consumer<Binding> bindingListener = _ -> {};
+    private Consumer<Exchange> exchangeListener = _ -> {};
     private int bindingCount;
     private final AtomicInteger tapCount = new AtomicInteger();
     private long changes;
@@ -77,6 +78,16 @@ public final class RoutingTable {
         lock.writeLock().lock();
         try {
             bindingListener = listener;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** Like {@link #onBindingChange}, for added and removed exchanges. */
+    public void onExchangeChange(Consumer<Exchange> listener) {
+        lock.writeLock().lock();
+        try {
+            exchangeListener = listener;
         } finally {
             lock.writeLock().unlock();
         }
@@ -138,6 +149,7 @@ public final class RoutingTable {
         try {
             Node added = new Node(exchange, alternate(exchange));
             Node there = exchanges.putIfAbsent(exchange.name(), added);
+            exchangeListener.accept(exchange);
             version = ++changes;
             return there == null ? null : there.exchange;
         } finally {
@@ -416,6 +428,19 @@ public final class RoutingTable {
         }
     }
 
+    /** Like {@link #route}, for a message that must not pass {@code amq.topic}. */
+    public Route routeAvoidingAmqTopic(
+            String exchange, String routingKey, List<String> more, BasicProperties properties) {
+        lock.readLock().lock();
+        try {
+            return new RouteFinder(exchanges, byQueue.keySet(), routingKey, more, properties)
+                    .avoiding(Exchange.AMQ_TOPIC)
+                    .from(exchange);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
     /**
      * Returns true if the routing key alone determines the route of a message without CC and BCC,
      * in this exchange and in every exchange that it may forward to.
@@ -493,6 +518,7 @@ public final class RoutingTable {
             return;
         }
         removed.exchanges().add(node.exchange);
+        exchangeListener.accept(node.exchange);
         bindingCount -= node.from.size();
         for (Binding binding : node.from) {
             removed.bindings().add(binding);

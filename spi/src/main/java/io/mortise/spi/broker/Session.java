@@ -35,7 +35,8 @@ public interface Session {
      * Makes a publish of QoS 1 fail if its outcome is unknown after a failure, for a protocol that
      * never repeats a message. The message may have been stored then. Without this call, a broker
      * node sends it to the next active node, which may store it again. The session's shared
-     * subscriptions likewise drop a message that a member may have received before a failure. Call
+     * subscriptions likewise drop a message that a member may have received before a failure, and
+     * those with the same share name deliver a message once if several of their filters match. Call
      * it before the first publish or subscription.
      */
     void neverStoreTwice();

@@ -103,7 +103,10 @@ public enum Op {
     DRAINED(64),
 
     // The plugins that have failed on a broker node, from feature level 23 on.
-    FAILED_PLUGINS(65);
+    FAILED_PLUGINS(65),
+
+    // Like GROUP_JOIN, for a member that excludes its own messages, from feature level 23 on.
+    GROUP_JOIN_NO_LOCAL(66);
 
     private static final @Nullable Op[] BY_CODE = new Op[1 << Byte.SIZE];
 

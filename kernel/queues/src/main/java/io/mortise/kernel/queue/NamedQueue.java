@@ -334,6 +334,11 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return attach(false, consumer, listener, accepts, affinity);
     }
 
+    /** Returns the number of push consumers. Only for a consumer's predicate, on the executor. */
+    public int consumerCount() {
+        return state().dispatcher().consumers().count();
+    }
+
     /** Returns the partition that holds a message which one of these queues is delivering. */
     public static PartitionKey partitionOf(QueueDelivery delivery) {
         return ((ConsumerEndpoint) delivery).partitionKey();

@@ -92,7 +92,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
         this.requests = new SessionRequests(number, StateLog.shardIndex(key), node, this::execute);
         this.journal = new Journal(this, request.loop(), key, opened.kept());
         this.claims = new RemoteClaims(requests);
-        this.groups = new RemoteGroups(requests, node.services);
+        this.groups = new RemoteGroups(requests, node.services, node::isUpgraded);
     }
 
     long number() {

@@ -111,8 +111,8 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     /**
      * Creates the sessions of a broker node.
      *
-     * @param upgraded true if the feature level allows {@link FindGroupProgress} and {@link
-     *     SessionFrames.PublishRun}
+     * @param upgraded true if the feature level allows {@link GroupFrames.JoinNoLocal}, {@link
+     *     FindGroupProgress} and {@link SessionFrames.PublishRun}
      */
     public BorrowedSessions(
             DeliveryServices services,

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.mirror.MirrorSource;
 import io.mortise.kernel.session.GroupFrames.Command;
 import io.mortise.kernel.session.GroupFrames.Join;
+import io.mortise.kernel.session.GroupFrames.JoinNoLocal;
 import io.mortise.kernel.session.GroupFrames.Left;
 import io.mortise.kernel.session.LendingFrames.Adopt;
 import io.mortise.kernel.session.LendingFrames.Connect;
@@ -112,7 +113,14 @@ public final class Borrower {
                 Op.DISCARD_WILL,
                 DiscardWill::read,
                 (session, _, reply) -> session.backend().discardWill(reply::complete));
-        on(Op.GROUP_JOIN, Join::read, (session, it, reply) -> session.groups().join(it, reply));
+        on(
+                Op.GROUP_JOIN,
+                Join::read,
+                (session, it, reply) -> session.groups().join(it, false, reply));
+        on(
+                Op.GROUP_JOIN_NO_LOCAL,
+                JoinNoLocal::read,
+                (session, it, reply) -> session.groups().join(it.join(), true, reply));
         on(
                 Op.GROUP_COMMAND,
                 Command::read,

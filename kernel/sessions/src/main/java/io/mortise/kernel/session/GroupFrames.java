@@ -89,6 +89,28 @@ final class GroupFrames {
         }
     }
 
+    /** Joins a group without receiving the session's own messages. */
+    record JoinNoLocal(Join join) implements SessionFrame {
+        static JoinNoLocal read(ByteBuf in) {
+            return new JoinNoLocal(Join.read(in));
+        }
+
+        @Override
+        public long session() {
+            return join.session();
+        }
+
+        @Override
+        public Op op() {
+            return Op.GROUP_JOIN_NO_LOCAL;
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            join.write(out);
+        }
+    }
+
     record Command(long session, int member, GroupCommand command, long value)
             implements SessionFrame {
         static Command read(ByteBuf in) {

@@ -63,8 +63,8 @@ final class LentMemberships {
         joined.computeIfAbsent(filter, _ -> groups().keep(session.principal().tenant(), filter));
     }
 
-    void join(Join request, Reply reply) {
-        var member = new Member(request, reply);
+    void join(Join request, boolean noLocal, Reply reply) {
+        var member = new Member(request, noLocal, reply);
         members.put(member.id, member);
         keep(member.filter);
         groups().join(member.filter, member);
@@ -119,6 +119,7 @@ final class LentMemberships {
         private final AddressFilter filter;
         private final ShareStrategy strategy;
         private final boolean neverRepeats;
+        private final boolean noLocal;
         private final Reply joining;
         private final NodeStream stream = borrower.stream();
 
@@ -137,11 +138,12 @@ final class LentMemberships {
         private boolean cancelled;
         private boolean awaitsStream;
 
-        Member(Join request, Reply joining) {
+        Member(Join request, boolean noLocal, Reply joining) {
             this.id = request.member();
             this.filter = request.filter();
             this.strategy = request.strategy();
             this.neverRepeats = request.neverRepeats();
+            this.noLocal = noLocal;
             this.joining = joining;
         }
 
@@ -210,6 +212,11 @@ final class LentMemberships {
         @Override
         public boolean neverRepeats() {
             return neverRepeats;
+        }
+
+        @Override
+        public boolean noLocal() {
+            return noLocal;
         }
 
         @Override

@@ -164,7 +164,9 @@ final class OnlineSession
 
     @Override
     public byte @Nullable [] origin() {
-        return namesItselfInRecords || subscriptions.anyNoLocal() ? clientId : null;
+        return namesItselfInRecords || subscriptions.anyNoLocal() || shared.hadNoLocal()
+                ? clientId
+                : null;
     }
 
     @Override

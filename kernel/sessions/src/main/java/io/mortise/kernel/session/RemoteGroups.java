@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.session.GroupFrames.Command;
 import io.mortise.kernel.session.GroupFrames.GroupCommand;
 import io.mortise.kernel.session.GroupFrames.Join;
+import io.mortise.kernel.session.GroupFrames.JoinNoLocal;
 import io.mortise.kernel.session.GroupFrames.Left;
 import io.mortise.kernel.session.GroupFrames.Lost;
 import io.mortise.kernel.session.GroupFrames.Offer;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** A session's shared subscriptions on a broker node; see {@link LentMemberships}. */
@@ -49,9 +51,14 @@ final class RemoteGroups implements SessionGroups {
     private final DeliveryServices services;
     private final Map<Integer, Membership> memberships = new HashMap<>();
     private final Set<AddressFilter> filters = new HashSet<>();
+
+    /** Returns true if the active node knows {@link JoinNoLocal}. */
+    private final BooleanSupplier upgraded;
+
     private int lastId;
 
-    RemoteGroups(SessionRequests requests, DeliveryServices services) {
+    RemoteGroups(SessionRequests requests, DeliveryServices services, BooleanSupplier upgraded) {
+        this.upgraded = upgraded;
         this.requests = requests;
         this.services = services;
     }
@@ -61,13 +68,15 @@ final class RemoteGroups implements SessionGroups {
         var membership = new Membership(++lastId, member);
         memberships.put(membership.id, membership);
         filters.add(filter);
-        requests.call(
+        var join =
                 new Join(
                         requests.session(),
                         membership.id,
                         filter,
                         member.strategy(),
-                        member.neverRepeats()),
+                        member.neverRepeats());
+        requests.call(
+                member.noLocal() && upgraded.getAsBoolean() ? new JoinNoLocal(join) : join,
                 (_, refusal) -> {
                     membership.joined = true;
                     if (refusal != null) {

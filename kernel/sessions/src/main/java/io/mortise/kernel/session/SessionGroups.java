@@ -44,6 +44,9 @@ interface SessionGroups {
         /** Returns true if the session's protocol repeats no message, whatever its QoS. */
         boolean neverRepeats();
 
+        /** Returns true if the session must not get its own messages. Any thread may call it. */
+        boolean noLocal();
+
         /** Returns true if the message is dropped when it may have been delivered already. */
         default boolean takesAtMostOnce(RecordView record) {
             return neverRepeats() || record.publishedQos() == 0;

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.delivery.DeliveryServices;
@@ -39,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Manages shared subscription groups (MQTT 5.0, section 4.8.2). Each group is a durable queue that
@@ -59,6 +61,7 @@ final class SharedGroups implements SessionGroups {
     private final BooleanSupplier known;
     private final UnstoredShares unstored;
     private final Counter dropped;
+    private final OverlappingGroups overlaps = new OverlappingGroups();
 
     /** The number of each group's members on broker nodes. They may be without a consumer. */
     private final Map<String, Integer> lentMembers = new ConcurrentHashMap<>();
@@ -110,7 +113,17 @@ final class SharedGroups implements SessionGroups {
         NamedQueue queue = queues.find(tenant, filter);
         String group = tenant.name() + "/" + filter;
         if (queue != null && !members.any(group) && !lentMembers.containsKey(group)) {
-            queue.delete(true, false, Runnable::run); // Refused while members are connected.
+            // The deletion is refused while members are connected.
+            queue.delete(true, false, Runnable::run).thenRun(() -> forgetIfDeleted(tenant, filter));
+        }
+    }
+
+    /** The lock orders this with the {@link MemberListener} of a queue that is declared anew. */
+    private void forgetIfDeleted(TenantId tenant, String filter) {
+        synchronized (overlaps) {
+            if (queues.find(tenant, filter) == null) {
+                overlaps.remove(tenant, new AddressFilter(filter));
+            }
         }
     }
 
@@ -143,9 +156,18 @@ final class SharedGroups implements SessionGroups {
     private final class MemberListener implements QueueListener {
         private final Joining member;
         private final DeliveryHorizons horizons;
+        private final AddressFilter filter;
+        private final OverlappingGroups.@Nullable Group group;
+        private final byte[] clientId;
         private @Nullable QueueConsumer consumer;
 
-        MemberListener(Joining member, DeliveryHorizons horizons) {
+        MemberListener(AddressFilter filter, Joining member, DeliveryHorizons horizons) {
+            this.filter = filter;
+            this.group =
+                    member.neverRepeats()
+                            ? overlaps.add(member.request().principal().tenant(), filter)
+                            : null;
+            this.clientId = member.request().clientId().getBytes(UTF_8);
             this.member = member;
             this.horizons = horizons;
         }
@@ -166,7 +188,22 @@ final class SharedGroups implements SessionGroups {
                     return false;
                 }
             }
+            if (isOwn(record) || isClaimedByAnotherFilter(record, partition)) {
+                requireNonNull(consumer).acknowledge(delivery.tag());
+                return true;
+            }
             return member.deliver(record, partition, delivery.tag());
+        }
+
+        /** Returns true for a message that the member has published and does not want back. */
+        private boolean isOwn(RecordView record) {
+            return member.noLocal() && record.publishedBy(clientId);
+        }
+
+        private boolean isClaimedByAnotherFilter(RecordView record, PartitionKey partition) {
+            return group != null
+                    && group.mayOverlap()
+                    && !group.claim(filter, record.address(), partition, record.offset());
         }
 
         @Override
@@ -206,14 +243,13 @@ final class SharedGroups implements SessionGroups {
     private void join(AddressFilter filter, Joining joining, NamedQueue queue) {
         Executor loop = joining.request().loop();
         ConsumerSpec spec = new ConsumerSpec(loop, joining.request().receiveMaximum(), 0, true);
-        var listener = new MemberListener(joining, queue.horizons());
+        var listener = new MemberListener(filter, joining, queue.horizons());
+        // A member's own message goes to another one. If it is alone, it gets it, to drop it.
+        Predicate<RecordView> accepts =
+                joining.acceptance().and(it -> !listener.isOwn(it) || queue.consumerCount() <= 1);
         listener.consumer =
                 queue.consume(
-                        spec,
-                        listener,
-                        joining.acceptance(),
-                        joining.strategy(),
-                        joining.request().clientId());
+                        spec, listener, accepts, joining.strategy(), joining.request().clientId());
         joining.consumer(new GroupConsumer.Local(listener.consumer));
         queue.addFilter(filter.within(), loop)
                 .whenComplete(

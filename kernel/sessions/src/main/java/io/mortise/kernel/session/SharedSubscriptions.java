@@ -40,6 +40,7 @@ final class SharedSubscriptions {
     private final SharedExactlyOnce exactlyOnce;
     private ShareStrategies strategies = ShareStrategies.DEFAULT;
     private boolean neverRepeats;
+    private boolean hadNoLocal;
     private List<Member> members = List.of();
 
     /** Memberships that have ended but may still have unacknowledged messages. */
@@ -74,6 +75,11 @@ final class SharedSubscriptions {
         neverRepeats = true;
     }
 
+    /** Returns true if any subscription so far has excluded the session's own messages. */
+    boolean hadNoLocal() {
+        return hadNoLocal;
+    }
+
     /** See {@link SharedExactlyOnce#isTransferring}. */
     boolean isTransferring() {
         return exactlyOnce.isTransferring();
@@ -99,6 +105,7 @@ final class SharedSubscriptions {
      * starts when the membership is {@linkplain #open opened}.
      */
     void join(Subscription subscription, Journal.Confirmation then) {
+        hadNoLocal |= subscription.noLocal();
         Member known = member(subscription.filter());
         if (known != null) {
             known.subscription = subscription;
@@ -282,6 +289,11 @@ final class SharedSubscriptions {
         @Override
         public boolean neverRepeats() {
             return neverRepeats;
+        }
+
+        @Override
+        public boolean noLocal() {
+            return subscription.noLocal();
         }
 
         @Override

@@ -128,11 +128,10 @@ final class NatsSubscriber implements Receiver {
 
     private Subscription subscription(Route route) {
         boolean shared = route.filter.shared();
-        boolean noLocal = !shared && !client.options().echo();
         return new Subscription(
                 route.filter,
                 shared ? 0 : 1,
-                noLocal,
+                !client.options().echo(),
                 false,
                 RetainHandling.DO_NOT_SEND,
                 route.identifier);

@@ -69,7 +69,7 @@ public final class Consumers {
     }
 
     /** Returns the number of push consumers. */
-    int count() {
+    public int count() {
         int count = 0;
         for (AttachedConsumer each : all) {
             count += each.counted() ? 1 : 0;

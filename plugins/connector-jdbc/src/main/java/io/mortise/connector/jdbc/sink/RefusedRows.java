@@ -17,9 +17,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -84,10 +82,10 @@ final class RefusedRows {
         }
         var second = new Pass(ATTEMPTS);
         second.write(rows, deferred);
-        Map<Row, Suspect> confirmed = new IdentityHashMap<>();
-        first.suspects.forEach(it -> confirmed.put(it.row, it));
+        Set<SinkRecord> suspected = new HashSet<>();
+        first.suspects.forEach(it -> suspected.add(it.row.source()));
         for (Suspect suspect : second.suspects) {
-            if (!confirmed.containsKey(suspect.row)) {
+            if (!suspected.contains(suspect.row.source())) {
                 throw undecided(suspect);
             }
         }

@@ -23,9 +23,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +84,7 @@ final class RedisSinkTask implements SinkTask {
             touched.put(new SinkPartition(record.topic(), record.partition()), 0L);
         }
         guard().check(touched.keySet(), mapper.isIdempotent());
-        Set<SinkRecord> reported = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<SinkRecord> reported = new HashSet<>();
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             kept.watch(touched.keySet());
             checkTypes(open, writes);
@@ -229,7 +228,10 @@ final class RedisSinkTask implements SinkTask {
         if (!notQueued.isEmpty()
                 && queued.stream().anyMatch(it -> !(it instanceof JedisDataException))) {
             writes.replaceAll(
-                    it -> notQueued.get(it.source()) instanceof String why ? it.refused(why) : it);
+                    it -> {
+                        String why = notQueued.get(it.source());
+                        return why == null ? it : it.refused(why);
+                    });
             return false;
         }
         List<?> answers = result(replies);
@@ -263,7 +265,7 @@ final class RedisSinkTask implements SinkTask {
      */
     private static Map<SinkRecord, String> refusals(
             List<Write> sent, List<?> replies, Predicate<@Nullable Object> isError) {
-        Map<SinkRecord, String> errors = new IdentityHashMap<>();
+        Map<SinkRecord, String> errors = new HashMap<>();
         for (int i = 0; i < sent.size(); i++) {
             if (isError.test(replies.get(i))) {
                 errors.putIfAbsent(sent.get(i).source(), message(replies.get(i)));

@@ -32,7 +32,7 @@ final class SourceComparison {
     /** The local schemas that were found to be the same, by their path in the source. */
     private final Map<String, StoredSchema> confirmed = new ConcurrentHashMap<>();
 
-    /** What the source has under the name of a local schema. */
+    /** The result of comparing a local schema with the source's schema of the same id or GUID. */
     enum Verdict {
         SAME,
         OTHER,

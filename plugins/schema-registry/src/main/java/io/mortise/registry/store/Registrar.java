@@ -162,6 +162,10 @@ public final class Registrar {
     }
 
     private int importSchema(Candidate candidate, Wish wish, int skipped) {
+        if (catalog.find(wish.id()) != null && catalog.subjectsOf(wish.id()).isEmpty()) {
+            // An interrupted registration or deletion has left a schema that no request can delete.
+            change.put(Catalog.SCHEMA + wish.id(), null);
+        }
         if (catalog.find(wish.id()) == null) {
             if (wish.guid() != null
                     && !catalog.idsOf(candidate, true).containsAll(catalog.idsOf(wish.guid()))) {

@@ -155,7 +155,9 @@ final class JsonValidator implements ValueReader {
 
     /** One validation. The library calls these methods for each keyword and each error. */
     private final class Run extends ExecutionContext {
-        private final long deadlineNanos = nanoTime.getAsLong() + MAX_NANOS;
+        private long lastReadingNanos = nanoTime.getAsLong();
+        private long spentNanos;
+        private long longestIntervalNanos;
         private long stepsLeft;
         private int calls;
 
@@ -178,14 +180,21 @@ final class JsonValidator implements ValueReader {
 
         void charge(long steps) {
             stepsLeft -= steps;
-            if (stepsLeft < 0
-                    || (++calls % STEPS_PER_CLOCK_READING == 0
-                            && nanoTime.getAsLong() - deadlineNanos > 0)) {
+            if (stepsLeft < 0 || (++calls % STEPS_PER_CLOCK_READING == 0 && isOutOfTime())) {
                 stepsLeft = -1;
                 throw new IllegalArgumentException(
                         "its check takes too long. Simplify the schema, or set value.schema.check"
                                 + " to id");
             }
+        }
+
+        /** Omits the longest interval, so that a pause of the process refuses no valid value. */
+        private boolean isOutOfTime() {
+            long interval = nanoTime.getAsLong() - lastReadingNanos;
+            lastReadingNanos += interval;
+            spentNanos += interval;
+            longestIntervalNanos = Math.max(longestIntervalNanos, interval);
+            return spentNanos - longestIntervalNanos > MAX_NANOS;
         }
     }
 }

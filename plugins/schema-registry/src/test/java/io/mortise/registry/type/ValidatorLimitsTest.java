@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.registry.type;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
@@ -68,6 +69,22 @@ class ValidatorLimitsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> reader.check(value, _ -> {}))
                 .withMessageContaining("takes too long");
+    }
+
+    @Test
+    void aPauseOfTheProcessRefusesNoValue() {
+        var readings = new AtomicLong();
+        ValueReader reader =
+                SchemaType.JSON
+                        .parse(new RegisteredSchema("{\"items\": {\"minimum\": 0}}", Map.of()))
+                        .reader(
+                                () ->
+                                        TimeUnit.MINUTES.toNanos(
+                                                readings.incrementAndGet() < 3 ? 0 : 1));
+
+        reader.check(ByteBuffer.wrap(("[" + "1,".repeat(1_000) + "1]").getBytes(UTF_8)), _ -> {});
+
+        assertThat(readings).hasValueGreaterThan(3);
     }
 
     @ParameterizedTest

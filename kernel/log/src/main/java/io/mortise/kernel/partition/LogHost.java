@@ -17,6 +17,7 @@ import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.PartitionMetrics;
 import io.mortise.kernel.partition.core.Readers;
 import io.mortise.kernel.partition.core.RemoteLogs;
+import io.mortise.kernel.partition.core.StorageReferences;
 import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.engine.HostedEngine;
 import io.mortise.kernel.partition.engine.HostedEngines;
@@ -180,6 +181,7 @@ public final class LogHost implements AutoCloseable {
                         scheduler,
                         files,
                         directories,
+                        new StorageReferences(),
                         memory,
                         new EpochFloor(files),
                         new CallbackDispatchers(),
@@ -462,6 +464,9 @@ public final class LogHost implements AutoCloseable {
 
     /** Returns the sorted names of the engines that partitions need but that are not running. */
     public List<String> missingEngines() {
+        if (!context.references().hasEngine(engine -> engines.primary(engine) == null)) {
+            return List.of();
+        }
         return logs.values().stream()
                 .flatMap(log -> log.control().generations().neededEngines())
                 .distinct()
@@ -580,7 +585,7 @@ public final class LogHost implements AutoCloseable {
         }
         var log =
                 new PartitionLog(
-                        new PartitionInfo(topic, id, settings),
+                        new PartitionInfo(topic, id, settings, context.references()::addEngine),
                         leaderEpoch,
                         context,
                         finder,

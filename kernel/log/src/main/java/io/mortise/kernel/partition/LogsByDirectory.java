@@ -78,10 +78,12 @@ final class LogsByDirectory implements Directories.Listener {
      */
     List<String> outOfService() {
         Map<String, Integer> homeless = new TreeMap<>();
-        for (PartitionLog log : logs) {
-            String at = log.directoryId();
-            if (at != null && context.directories().isUnknown(at)) {
-                homeless.merge(at, 1, Integer::sum);
+        if (context.references().hasDirectory(context.directories()::isUnknown)) {
+            for (PartitionLog log : logs) {
+                String at = log.directoryId();
+                if (at != null && context.directories().isUnknown(at)) {
+                    homeless.merge(at, 1, Integer::sum);
+                }
             }
         }
         List<String> all = new ArrayList<>();

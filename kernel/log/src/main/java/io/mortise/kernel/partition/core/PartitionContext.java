@@ -31,6 +31,7 @@ public record PartitionContext(
         Scheduler scheduler,
         FileLayer files,
         Directories directories,
+        StorageReferences references,
         RingMemory memory,
         EpochFloor epochs,
         CallbackDispatchers dispatchers,

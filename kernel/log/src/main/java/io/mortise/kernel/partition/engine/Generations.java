@@ -105,7 +105,7 @@ public final class Generations {
         GenerationList known = list;
         if (known == null) {
             known = stored();
-            list = known;
+            remember(known);
         }
         return known;
     }
@@ -123,7 +123,12 @@ public final class Generations {
         saved = false;
         file.write(changed);
         saved = true;
-        list = changed;
+        remember(changed);
+    }
+
+    private void remember(GenerationList known) {
+        known.live().forEach(it -> context.references().addEngine(it.engine()));
+        list = known;
     }
 
     /**
@@ -200,7 +205,7 @@ public final class Generations {
             }
         }
         if (only.number() == PartitionSettings.first(log.topic(), id.partition()).number()) {
-            list = GenerationList.of(only);
+            remember(GenerationList.of(only));
         } else {
             save(GenerationList.of(only));
         }

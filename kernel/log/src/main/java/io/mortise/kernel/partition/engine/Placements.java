@@ -61,6 +61,7 @@ public final class Placements {
         } else {
             at = placeNew(log, primary.name());
         }
+        context.references().addDirectory(at);
         known.put(id, at);
         return at;
     }

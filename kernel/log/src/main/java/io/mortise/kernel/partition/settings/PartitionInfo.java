@@ -10,10 +10,16 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 
+import java.util.function.Consumer;
+
 /** The identity of one partition and the settings that are in effect for it. Thread-safe. */
 public final class PartitionInfo {
     private final Topic topic;
     private final LogId id;
+
+    /** Called with the engine of all settings that take effect. */
+    private final Consumer<String> onEngine;
+
     private volatile PartitionSettings settings;
 
     /**
@@ -24,10 +30,13 @@ public final class PartitionInfo {
     private volatile boolean inMemory;
     private volatile long stubEnd;
 
-    public PartitionInfo(Topic topic, LogId id, PartitionSettings settings) {
+    public PartitionInfo(
+            Topic topic, LogId id, PartitionSettings settings, Consumer<String> onEngine) {
         this.topic = topic;
         this.id = id;
+        this.onEngine = onEngine;
         this.settings = settings;
+        onEngine.accept(settings.engine());
     }
 
     public Topic topic() {
@@ -44,6 +53,7 @@ public final class PartitionInfo {
     }
 
     public void configure(PartitionSettings changed) {
+        onEngine.accept(changed.engine());
         settings = changed;
     }
 

@@ -45,6 +45,16 @@ produce() { # LEVEL SIZE ACKS: the rate and the latency omit the first third, in
     echo "$(sed -E 's/.* ([0-9]+)[.0-9]* records\/sec.* ([0-9.]+) ms 99th.*/rate=\1 p99_ms=\2/' <<< "$line") $(settled_cpu "$before" "$records")"
 }
 
+# About 500 MB in batches of 16 KB or 128 KB.
+produce_prepared() { # SIZE
+    local before line batch_records=150 requests=8000
+    [ "$1" = 100 ] || batch_records=125 requests=1000
+    before=$(cpu_ms "$side_pid")
+    line=$(loader io.mortise.bench.PreparedProduce --topic=prepared "--ports=${bootstrap#*:}" "--pid=$side_pid" --partitions=4 "--size=$1" \
+        --batch-records=$batch_records --requests=$requests --connections=1 --warmup=0 --seconds=600)
+    echo "rate=$(value "$line" rate) $(settled_cpu "$before" $((4 * batch_records * requests)))"
+}
+
 consume() { # LEVEL SIZE: the group continues from its offsets, so each run reads records that nobody has read before
     local before line records=$(($(records_of "$2") - 1000)) topic=perf-$2-$1-${acks_values[0]}
     before=$(cpu_ms "$side_pid")
@@ -99,7 +109,7 @@ check_topics() {
 }
 
 kafka() {
-    local level size acks round runs=$close_runs
+    local level size acks one round runs=$close_runs
     bash bench/peers/kafka.sh fetch "$kafka_libs"
     start_mortise "$broker_cpu"
     start_peer
@@ -117,8 +127,18 @@ kafka() {
             kafka_turns "$round" "consume ${size_names[$size]}, ${level_names[$level]}" consume "$level" "$size"
         done < <(printf '%s\n' "OS 100" "OS 1024" "DISK 1024")
     done
+    create_on_both prepared OS
+    for size in 100 1024; do
+        for one in mortise peer; do
+            side $one
+            produce_prepared $size > /dev/null
+        done
+        for round in $(seq "$runs"); do
+            kafka_turns "$round" "prepared requests, ${size_names[$size]}, not forced" produce_prepared $size
+        done
+    done
     check_topics
-    heading Kafka "Beside $(kafka_version), with Kafka's ProducerPerformance (\`linger.ms=5\`, \`batch.size=131072\`) and ConsumerPerformance on 4 partitions. \"Not forced\" is Kafka's default beside the durability \`OS\`; \"forced\" is \`flush.messages=1\` beside \`DISK\`. A run has $(records_of 100) records of 100 B or $(records_of 1024) of 1 KB. The consumer lags: it is the first to read them, after all producers have ended. Mortise has written the forced records with direct I/O, so it reads those from the disk, and Kafka from the page cache. The producer's rate and p99 omit the first third of a run, in which the client warms up."
+    heading Kafka "Beside $(kafka_version), with Kafka's ProducerPerformance (\`linger.ms=5\`, \`batch.size=131072\`) and ConsumerPerformance on 4 partitions. \"Not forced\" is Kafka's default beside the durability \`OS\`; \"forced\" is \`flush.messages=1\` beside \`DISK\`. A run has $(records_of 100) records of 100 B or $(records_of 1024) of 1 KB. The consumer lags: it is the first to read them, after all producers have ended. Mortise has written the forced records with direct I/O, so it reads those from the disk, and Kafka from the page cache. The producer's rate and p99 omit the first third of a run, in which the client warms up. That client limits both brokers, so the last rows repeat one prepared request, with a batch of 16 KB or 128 KB for each partition."
     compare Kafka 'rate:records/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     memory_after_load Kafka "$peer"
     kill_pid "$pid"

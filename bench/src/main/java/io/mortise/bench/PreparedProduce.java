@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -29,7 +30,8 @@ import java.util.stream.IntStream;
 
 /**
  * Repeats one Produce request (acks=all) with a batch for each partition of a topic, so that the
- * client costs almost nothing. The run fails if a batch is refused.
+ * client costs almost nothing. It counts records. A run ends at its deadline or after {@code
+ * --requests} on each connection, and fails if a batch is refused.
  */
 public final class PreparedProduce implements TimedLoad {
     /** It names topics, and its response has a header of four bytes. */
@@ -40,8 +42,12 @@ public final class PreparedProduce implements TimedLoad {
 
     private final List<Socket> connections = new ArrayList<>();
     private final byte[] request;
+    private final int batchRecords;
+    private final int maxRequests;
 
     private PreparedProduce(Options options) throws IOException {
+        batchRecords = options.number("batch-records", 1);
+        maxRequests = options.number("requests", Integer.MAX_VALUE);
         request =
                 encode(options.text("topic"), options.number("partitions"), options.number("size"));
         String[] ports = options.text("ports").split(",", -1);
@@ -60,11 +66,10 @@ public final class PreparedProduce implements TimedLoad {
         TimedLoad.report(options, new PreparedProduce(options));
     }
 
-    private static byte[] encode(String topic, int partitions, int valueBytes) {
-        var batch =
-                MemoryRecords.withRecords(
-                        Compression.NONE,
-                        new SimpleRecord(System.currentTimeMillis(), new byte[valueBytes]));
+    private byte[] encode(String topic, int partitions, int valueBytes) {
+        var records = new SimpleRecord[batchRecords];
+        Arrays.fill(records, new SimpleRecord(System.currentTimeMillis(), new byte[valueBytes]));
+        var batch = MemoryRecords.withRecords(Compression.NONE, records);
         var data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MILLIS);
         List<PartitionProduceData> batches =
                 IntStream.range(0, partitions)
@@ -92,7 +97,7 @@ public final class PreparedProduce implements TimedLoad {
                                     .toList())) {
                 batches += each.get();
             }
-            return batches;
+            return batches * batchRecords;
         }
     }
 
@@ -100,19 +105,20 @@ public final class PreparedProduce implements TimedLoad {
     private long produce(Socket connection, long endNanos) throws IOException {
         var responses = new DataInputStream(connection.getInputStream());
         long batches = 0;
-        int unanswered = 0;
-        do {
-            for (;
-                    unanswered < REQUESTS_IN_FLIGHT && endNanos - System.nanoTime() > 0;
-                    unanswered++) {
+        int sent = 0;
+        int answered = 0;
+        while (true) {
+            boolean maySend = sent < maxRequests && endNanos - System.nanoTime() > 0;
+            if (maySend && sent - answered < REQUESTS_IN_FLIGHT) {
                 connection.getOutputStream().write(request);
-            }
-            if (unanswered > 0) {
+                sent++;
+            } else if (answered < sent) {
                 batches += acknowledged(ByteBuffer.wrap(responses.readNBytes(responses.readInt())));
-                unanswered--;
+                answered++;
+            } else {
+                return batches;
             }
-        } while (unanswered > 0 || endNanos - System.nanoTime() > 0);
-        return batches;
+        }
     }
 
     private static int acknowledged(ByteBuffer response) throws IOException {

@@ -100,6 +100,8 @@
 
         <!-- Libraries that are shipped. -->
         <netty.version>4.2.22.Final</netty.version>
+        <!-- The version that netty-bom names. -->
+        <netty-tcnative.version>2.0.86.Final</netty-tcnative.version>
         <slf4j.version>2.0.20</slf4j.version>
         <jsqlparser.version>5.4</jsqlparser.version>
         <jackson.version>2.23.1</jackson.version>
@@ -267,6 +269,31 @@
                 <artifactId>netty-transport-native-epoll</artifactId>
                 <version>${netty.version}</version>
                 <classifier>linux-aarch_64</classifier>
+            </dependency>
+            <dependency>
+                <!-- Each of these two depends on the libraries for all other platforms. -->
+                <groupId>io.netty</groupId>
+                <artifactId>netty-tcnative-boringssl-static</artifactId>
+                <version>${netty-tcnative.version}</version>
+                <classifier>linux-x86_64</classifier>
+                <exclusions>
+                    <exclusion>
+                        <groupId>io.netty</groupId>
+                        <artifactId>netty-tcnative-boringssl-static</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-tcnative-boringssl-static</artifactId>
+                <version>${netty-tcnative.version}</version>
+                <classifier>linux-aarch_64</classifier>
+                <exclusions>
+                    <exclusion>
+                        <groupId>io.netty</groupId>
+                        <artifactId>netty-tcnative-boringssl-static</artifactId>
+                    </exclusion>
+                </exclusions>
             </dependency>
             <dependency>
                 <groupId>org.junit</groupId>

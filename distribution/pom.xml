@@ -38,6 +38,19 @@
             <artifactId>jspecify</artifactId>
             <scope>runtime</scope>
         </dependency>
+        <dependency>
+            <!-- Not a dependency of the kernel, because it would change the TLS of an embedding application's Netty. -->
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+            <classifier>linux-x86_64</classifier>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+            <classifier>linux-aarch_64</classifier>
+            <scope>runtime</scope>
+        </dependency>
         <!-- The shipped plugins. Their libraries are inside the bundles. The name decides the folder: see directory.xml. -->
         <dependency>
             <groupId>io.mortise</groupId>

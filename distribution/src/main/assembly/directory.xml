@@ -17,6 +17,7 @@
             <includes>
                 <include>io.mortise:mortise-kernel</include>
                 <include>io.mortise:mortise-secrets</include>
+                <include>io.netty:netty-tcnative-boringssl-static</include>
                 <include>org.slf4j:slf4j-jdk14</include>
                 <include>org.jspecify:jspecify</include>
             </includes>

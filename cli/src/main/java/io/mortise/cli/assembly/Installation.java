@@ -5,6 +5,7 @@ package io.mortise.cli.assembly;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +37,10 @@ final class Installation {
 
     private final Path home;
     private final JsonNode catalog;
+
+    /** The features, and the optional libraries, which are assembled in the same way. */
+    private final Map<String, JsonNode> features = new LinkedHashMap<>();
+
     private final List<Path> kernelJars;
     private final Map<String, Bundle> bundles = new TreeMap<>();
 
@@ -44,6 +50,8 @@ final class Installation {
             throw new AssemblyException(home + " is no installation: it lacks " + FEATURES);
         }
         this.catalog = JSON.readTree(home.resolve(FEATURES).toFile());
+        catalog.path("features").forEachEntry(features::put);
+        catalog.path("libraries").forEachEntry(features::put);
         this.kernelJars = jars("lib/kernel");
         for (String folder : List.of("connectors", "plugins")) {
             for (Path jar : jars(folder)) {
@@ -127,7 +135,7 @@ final class Installation {
     }
 
     boolean isFeature(String name) {
-        return catalog.path("features").has(name);
+        return features.containsKey(name);
     }
 
     /** Returns the jars of {@code lib/kernel}, without those of the features that are no part. */
@@ -151,11 +159,11 @@ final class Installation {
     }
 
     private Stream<String> features() {
-        return catalog.path("features").propertyStream().map(Map.Entry::getKey);
+        return features.keySet().stream();
     }
 
     private JsonNode feature(String name) {
-        return catalog.path("features").path(name);
+        return features.getOrDefault(name, MissingNode.getInstance());
     }
 
     private static Stream<String> texts(JsonNode array) {

@@ -315,13 +315,6 @@ public final class ConnectionRelay implements AutoCloseable {
                 enqueue(false);
                 return;
             }
-            // gRPC insists on ALPN. A client that can fall back to HTTP/1.1 is left to do so.
-            tls.engine()
-                    .setHandshakeApplicationProtocolSelector(
-                            (_, offered) ->
-                                    offered.contains("h2") && !offered.contains("http/1.1")
-                                            ? "h2"
-                                            : "");
             tls.handshakeFuture()
                     .addListener(
                             done -> {

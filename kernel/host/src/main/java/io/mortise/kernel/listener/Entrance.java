@@ -49,7 +49,8 @@ record Entrance(
      * Adds the PROXY and TLS handlers. Called on the channel's event loop.
      *
      * @param greeting sent in plain text before TLS. No input is read as plain text
-     * @param next adds the subsequent handlers, as soon as the client's address is known
+     * @param next adds the subsequent handlers, once the client's address and the TLS handler are
+     *     known
      */
     void enter(Channel channel, byte[] greeting, Runnable next) {
         if (proxies == null) {
@@ -64,13 +65,22 @@ record Entrance(
     }
 
     private void secure(Channel channel, byte[] greeting, Runnable next) {
-        if (certificate != null) {
-            if (greeting.length > 0) {
-                channel.attr(GREETED).set(true);
-                var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(greeting));
-            }
-            TlsFailures.addBehind(certificate.context(), channel);
+        if (certificate == null) {
+            next.run();
+            return;
         }
-        next.run();
+        if (greeting.length > 0) {
+            channel.attr(GREETED).set(true);
+            var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(greeting));
+        }
+        TlsContexts tls = certificate.contexts();
+        if (tls.boringSsl() == null) {
+            channel.pipeline()
+                    .addLast(TlsHandshakes.newHandler(tls.jdk(), channel), TlsFailures.INSTANCE);
+            next.run();
+        } else {
+            channel.pipeline()
+                    .addLast(new TlsChoice(tls.jdk(), tls.boringSsl(), next), TlsFailures.INSTANCE);
+        }
     }
 }

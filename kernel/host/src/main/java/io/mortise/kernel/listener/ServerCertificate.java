@@ -7,14 +7,12 @@ import io.mortise.kernel.runtime.DisposableThreads;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.security.PemText;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +36,7 @@ final class ServerCertificate {
 
     private Look judged;
 
-    private record Loaded(SslContext context, Instant expires, Pem files) {}
+    private record Loaded(TlsContexts contexts, Instant expires, Pem files) {}
 
     /** The result of one poll: the files' contents, or the reason why they cannot be read. */
     private record Look(@Nullable Pem files, String fault) {}
@@ -57,8 +55,8 @@ final class ServerCertificate {
         this.judged = seen;
     }
 
-    SslContext context() {
-        return loaded.context();
+    TlsContexts contexts() {
+        return loaded.contexts();
     }
 
     Instant expires() {
@@ -149,19 +147,18 @@ final class ServerCertificate {
     private Loaded load(Pem files, boolean reloading) {
         X509Certificate[] chain =
                 read("certificate", () -> PemParser.certificates(files.certificate()));
-        SslContextBuilder context =
-                SslContextBuilder.forServer(
-                        read("key", () -> PemParser.key(files.key(), chain[0])), chain);
+        PrivateKey key = read("key", () -> PemParser.key(files.key(), chain[0]));
         String clients = files.clients();
-        if (clients != null) {
-            context.trustManager(authorities(clients, reloading))
-                    .clientAuth(
-                            tls.requireClientCertificate()
-                                    ? ClientAuth.REQUIRE
-                                    : ClientAuth.OPTIONAL);
-        }
         try {
-            return new Loaded(context.build(), chain[0].getNotAfter().toInstant(), files);
+            TlsContexts contexts =
+                    clients == null
+                            ? TlsContexts.of(key, chain)
+                            : TlsContexts.verifying(
+                                    key,
+                                    chain,
+                                    authorities(clients, reloading),
+                                    tls.requireClientCertificate());
+            return new Loaded(contexts, chain[0].getNotAfter().toInstant(), files);
         } catch (SSLException broken) {
             Throwable why = broken.getCause() == null ? broken : broken.getCause();
             throw refused(why.getMessage());

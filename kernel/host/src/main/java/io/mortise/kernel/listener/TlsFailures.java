@@ -2,12 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.SslContext;
 
 import javax.net.ssl.SSLException;
 
@@ -17,14 +15,9 @@ import javax.net.ssl.SSLException;
  */
 @Sharable
 final class TlsFailures extends ChannelInboundHandlerAdapter {
-    private static final TlsFailures INSTANCE = new TlsFailures();
+    static final TlsFailures INSTANCE = new TlsFailures();
 
     private TlsFailures() {}
-
-    /** Adds a TLS handler to the channel, followed by this handler. */
-    static void addBehind(SslContext tls, Channel channel) {
-        channel.pipeline().addLast(TlsHandshakes.newHandler(tls, channel), INSTANCE);
-    }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {

@@ -25,6 +25,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 
 import org.junit.jupiter.api.AfterEach;
@@ -293,8 +294,29 @@ class ListenersTest {
     }
 
     @Test
-    void aSlowHandshakeDelaysNoOtherConnectionOfItsLoop() throws Exception {
-        settings.put("slow", new ListenerSettings(List.of("127.0.0.1"), 0, tls(), 10, null, 0));
+    void boringSslServesAPortWithoutClientCertificates() throws Exception {
+        settings.put("echo", new ListenerSettings(List.of("127.0.0.1"), 0, tls(), 10, null, 0));
+        try (var plugin = plugin("echo")) {
+            echo(plugin, "echo", Detector.ANY);
+            try (Socket silent = connect("echo");
+                    Socket client =
+                            trusting().getSocketFactory().createSocket("127.0.0.1", port("echo"))) {
+                assertThat(answer(client, "a")).isEqualTo("echo:a");
+                assertThat(accepted.take().channel().pipeline().get(SslHandler.class).engine())
+                        .isInstanceOf(OpenSslEngine.class);
+
+                scheduler.advanceNanos(TimeUnit.SECONDS.toNanos(7));
+                assertThat(readsEnd(silent)).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aSlowHandshakeOfTheJdkDelaysNoOtherConnectionOfItsLoop() throws Exception {
+        String certificate = resource("certificate.pem");
+        var pem = new ListenerSettings.Pem(certificate, resource("key.pem"), certificate);
+        var verifying = new ListenerSettings.Tls(() -> pem, false, null);
+        settings.put("slow", new ListenerSettings(List.of("127.0.0.1"), 0, verifying, 10, null, 0));
         var begun = new CompletableFuture<Void>();
         var mayEnd = new CompletableFuture<String>();
         try (var plugin = plugin("echo")) {

@@ -35,16 +35,13 @@ public final class OptionalTls {
      * Prepares a connection before the protocol adds its handlers. Must be called on the
      * connection's event loop.
      *
-     * @param protocol the ALPN protocol to negotiate, also on a listener with {@code tls}, or null
-     *     for none
+     * @param protocol the ALPN protocol to negotiate, or null for none. On a listener with {@code
+     *     tls}, the broker negotiates it
      */
     public void add(Connection connection, @Nullable String protocol) {
         ChannelPipeline pipeline = connection.channel().pipeline();
-        SslHandler configured = pipeline.get(SslHandler.class);
-        if (configured == null) {
+        if (pipeline.get(SslHandler.class) == null) {
             pipeline.addLast(new FirstByte(protocol));
-        } else {
-            offer(configured, protocol);
         }
     }
 

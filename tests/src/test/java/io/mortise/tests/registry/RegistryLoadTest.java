@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,14 +50,14 @@ class RegistryLoadTest {
 
     /** A running registry, with the ids of the schemas that the test has registered. */
     private record Registry(long pid, int port, String prefix, List<Integer> ids) {
-        void growTo(int count) throws Exception {
+        void register(int subjects, int versionsEach) throws Exception {
             try (var client = new RegistryClient(port, "")) {
-                for (int i = ids.size(); i < count; i++) {
+                for (int i = 0; i < subjects * versionsEach; i++) {
                     String text =
-                            "{'type': 'record', 'name': 'R"
+                            "{'type': 'record', 'name': 'R', 'doc': 'R"
                                     + i
                                     + "', 'fields': [{'name': 'a', 'type': 'int'}]}";
-                    String request = "POST " + prefix + "/subjects/s" + i + "/versions";
+                    String request = "POST " + prefix + "/subjects/s" + i % subjects + "/versions";
                     ids.add(client.call(request, schema(text, "")).path("id").asInt());
                 }
             }
@@ -84,8 +85,12 @@ class RegistryLoadTest {
         }
     }
 
-    private BrokerProcess start() throws Exception {
-        var broker = new BrokerProcess(folder, "  schema-registry: {port: " + port + "}\n").start();
+    private static BrokerProcess start(Path folder, int port) throws Exception {
+        var broker =
+                new BrokerProcess(
+                                Files.createDirectories(folder),
+                                "  schema-registry: {port: " + port + "}\n")
+                        .start();
         broker.command("plugin", "install", "schema-registry");
         return broker;
     }
@@ -104,30 +109,37 @@ class RegistryLoadTest {
                         "-Dquarkus.oidc.tenant-enabled=false",
                         "-Dquarkus.http.host=127.0.0.1",
                         "-Dquarkus.http.port=" + peerPort);
-        try (var broker = start()) {
+        try (var broker = start(folder, port)) {
             var ours = new Registry(broker.pid(), port, "", new ArrayList<>());
             try (var server = ServerProcess.start(folder, peerPort, apicurio)) {
                 var peer =
                         new Registry(server.pid(), peerPort, "/apis/ccompat/v6", new ArrayList<>());
-                ours.growTo(1_000);
-                peer.growTo(1_000);
+                ours.register(1_000, 1);
+                peer.register(1_000, 1);
                 for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
                     System.out.printf(
                             "FIGURE round %d, µs for a look-up: Mortise %.1f, Apicurio %.1f%n",
                             round, ours.lookUp(random), peer.lookUp(random));
                 }
             }
-            for (int count : List.of(10_000, 100_000)) {
-                long start = System.nanoTime();
-                ours.growTo(count);
+        }
+    }
+
+    @Test
+    void lookUpsAmongManySchemas() throws Exception {
+        var random = new Random(1);
+        int largePort = FreePorts.next();
+        try (var first = start(folder.resolve("small"), port);
+                var second = start(folder.resolve("large"), largePort)) {
+            var small = new Registry(first.pid(), port, "", new ArrayList<>());
+            var large = new Registry(second.pid(), largePort, "", new ArrayList<>());
+            small.register(1_000, 10);
+            large.register(10_000, 10);
+            for (int round = -2 * WARM_UP_ROUNDS; round < ROUNDS; round++) {
                 System.out.printf(
-                        "FIGURE %d schemas after %.0f s%n",
-                        count, (System.nanoTime() - start) / 1e9);
-                for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
-                    System.out.printf(
-                            "FIGURE round %d, µs for a look-up: %.1f%n",
-                            round, ours.lookUp(random));
-                }
+                        "FIGURE round %d, µs for a look-up: %.1f among 10 000, %.1f among 100"
+                                + " 000%n",
+                        round, small.lookUp(random), large.lookUp(random));
             }
         }
     }
@@ -135,7 +147,7 @@ class RegistryLoadTest {
     @Test
     void checksOfKafkaRecords() throws Exception {
         String text = "x".repeat(TEXT_BYTES);
-        try (var broker = start();
+        try (var broker = start(folder, port);
                 var registry = new RegistryClient(port, "")) {
             var api = new AdminClient(broker);
             int avro =

@@ -330,19 +330,6 @@ class RemotingPopTest {
     }
 
     @Test
-    void aRemotingConsumerDecidesHowOftenAMessageIsRetried() throws Exception {
-        bed.topic("retried", 1, "NORMAL");
-        bed.group(groupOf("retried"), false, 1);
-        send("retried", "a", 1);
-
-        for (int attempt = 0; attempt < 4; attempt++) {
-            List<MessageExt> popped = pop("retried", false, PATIENCE_MILLIS / 2).getMsgFoundList();
-            assertThat(popped).extracting(MessageExt::getReconsumeTimes).containsExactly(attempt);
-            assertThat(change(popped.getFirst(), 1)).isEqualTo(AckStatus.OK);
-        }
-    }
-
-    @Test
     void theLogWarnsOfDifferencesThatClientsCannotSee() throws Exception {
         try (var log = new LoggedWarnings()) {
             sendWithKeys("warned");

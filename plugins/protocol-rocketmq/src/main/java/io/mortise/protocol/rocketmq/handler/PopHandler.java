@@ -80,8 +80,6 @@ final class PopHandler {
         poll.authorizedBy(
                 services.catalog().consumingCheck(request.caller(), group, fields.text("topic")));
         poll.checking(new OriginCheck(request.caller(), services.names(), topic));
-        // A remoting consumer applies its own maxReconsumeTimes, which the request does not name.
-        poll.withoutRetryLimit();
         request.forgetCommand();
         queues.poll(
                 group,

@@ -56,7 +56,6 @@ public final class Poll {
     final List<Long> tags = new ArrayList<>();
 
     boolean ordered;
-    boolean clientLimitsRetries;
     long invisibleMillis = LeaseRenewer.MAX_HELD_MILLIS;
     long popMillis;
     TrafficMeter meter = TrafficMeter.NONE;
@@ -112,12 +111,6 @@ public final class Poll {
     /** Requests ordered delivery even if the group is not a FIFO group. */
     public Poll inOrder(boolean wanted) {
         ordered = wanted;
-        return this;
-    }
-
-    /** Leaves it to the client to give a message up, whatever its group's retry limit. */
-    public Poll withoutRetryLimit() {
-        clientLimitsRetries = true;
         return this;
     }
 

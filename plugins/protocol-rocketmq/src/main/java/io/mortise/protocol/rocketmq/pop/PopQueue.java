@@ -28,11 +28,8 @@ import java.util.concurrent.Executor;
  * Thread-safe.
  */
 final class PopQueue {
-    /**
-     * How long after an ordered poll the group's other polls are also ordered, and likewise for a
-     * poll without a retry limit.
-     */
-    private static final long POLL_OPTION_MILLIS = 2 * Poll.MAX_WAIT_MILLIS;
+    /** How long after an ordered poll the group's other polls are also ordered. */
+    private static final long ORDERED_MILLIS = 2 * Poll.MAX_WAIT_MILLIS;
 
     private final Services services;
     private final GroupId group;
@@ -57,7 +54,6 @@ final class PopQueue {
     // Guarded by this object.
     private QueueOptions options;
     private long orderedUntilMillis;
-    private long unlimitedUntilMillis;
     private boolean deleted;
 
     /**
@@ -176,15 +172,9 @@ final class PopQueue {
     private synchronized boolean configure(Poll poll, QueueOptions ofGroup) {
         long now = nowMillis();
         if (poll.ordered) {
-            orderedUntilMillis = now + POLL_OPTION_MILLIS;
-        }
-        if (poll.clientLimitsRetries) {
-            unlimitedUntilMillis = now + POLL_OPTION_MILLIS;
+            orderedUntilMillis = now + ORDERED_MILLIS;
         }
         QueueOptions wanted = now < orderedUntilMillis ? ofGroup.withOrderedByKey(true) : ofGroup;
-        if (now < unlimitedUntilMillis) {
-            wanted = wanted.withDeliveryLimit(-1);
-        }
         if (!wanted.equals(options)) {
             options = wanted;
             kernel.change(wanted, poll.loop);

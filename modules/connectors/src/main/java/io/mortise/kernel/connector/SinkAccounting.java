@@ -9,12 +9,9 @@ import io.mortise.spi.connector.SinkTask.RejectedRecord;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Counts a sink's records when the target has stored them, and reports a rejected record only once
@@ -23,17 +20,11 @@ import java.util.Set;
 final class SinkAccounting implements StagedRejections {
     private final SinkProgress progress;
 
-    /** The rejected records of batches that have not completed. */
-    private final Set<RecordId> rejected = new HashSet<>();
+    /** The rejected records that the positions have not passed, and that a retry delivers again. */
+    private final Map<SinkPartition, RejectedOffsets> rejected = new HashMap<>();
 
     /** The offsets that the task has accepted but not stored, in the order of delivery. */
     private final Map<SinkPartition, ArrayDeque<Range>> buffered = new HashMap<>();
-
-    private record RecordId(String topic, int partition, long offset) {
-        RecordId(SinkRecord record) {
-            this(record.topic(), record.partition(), record.offset());
-        }
-    }
 
     private static final class Range {
         long start;
@@ -52,27 +43,35 @@ final class SinkAccounting implements StagedRejections {
     @Override
     public void add(Stage stage, List<RejectedRecord> records) {
         List<RejectedRecord> unreported =
-                records.stream()
-                        .filter(it -> !rejected.contains(new RecordId(it.source())))
-                        .toList();
+                records.stream().filter(it -> !isRejected(it.source())).toList();
         if (!unreported.isEmpty()) {
             progress.rejected().add(stage, unreported);
-            unreported.forEach(it -> rejected.add(new RecordId(it.source())));
+            for (RejectedRecord each : unreported) {
+                rejected.computeIfAbsent(partition(each.source()), _ -> new RejectedOffsets())
+                        .add(each.source());
+            }
         }
+    }
+
+    private static SinkPartition partition(SinkRecord record) {
+        return new SinkPartition(record.topic(), record.partition());
+    }
+
+    private boolean isRejected(SinkRecord record) {
+        RejectedOffsets offsets = rejected.get(partition(record));
+        return offsets != null && offsets.contains(record);
     }
 
     /** Counts records that are stored, except for the rejected ones among them. */
     void stored(List<SinkRecord> records) {
-        progress.counts().written(removeRejected(records).size());
+        progress.counts().written(withoutRejected(records).size());
     }
 
     /** Remembers records that the task may still hold in memory. */
     void buffered(List<SinkRecord> records) {
-        for (SinkRecord record : removeRejected(records)) {
+        for (SinkRecord record : withoutRejected(records)) {
             ArrayDeque<Range> ranges =
-                    buffered.computeIfAbsent(
-                            new SinkPartition(record.topic(), record.partition()),
-                            _ -> new ArrayDeque<>());
+                    buffered.computeIfAbsent(partition(record), _ -> new ArrayDeque<>());
             if (ranges.isEmpty() || ranges.getLast().end != record.offset()) {
                 ranges.add(new Range(record.offset()));
             }
@@ -80,17 +79,10 @@ final class SinkAccounting implements StagedRejections {
         }
     }
 
-    private List<SinkRecord> removeRejected(List<SinkRecord> records) {
-        if (rejected.isEmpty()) {
-            return records;
-        }
-        List<SinkRecord> accepted = new ArrayList<>();
-        for (SinkRecord record : records) {
-            if (!rejected.remove(new RecordId(record))) {
-                accepted.add(record);
-            }
-        }
-        return accepted;
+    private List<SinkRecord> withoutRejected(List<SinkRecord> records) {
+        return rejected.isEmpty()
+                ? records
+                : records.stream().filter(it -> !isRejected(it)).toList();
     }
 
     /** Counts the buffered records that the positions of the readers have passed. */
@@ -98,20 +90,22 @@ final class SinkAccounting implements StagedRejections {
         long stored = 0;
         for (SinkReader reader : readers) {
             ArrayDeque<Range> ranges = buffered.get(reader.name());
+            RejectedOffsets offsets = rejected.get(reader.name());
             while (ranges != null && !ranges.isEmpty() && reader.isSafe(ranges.getFirst().start)) {
                 Range first = ranges.getFirst();
                 // A task may also reject a record after the call that handed it over.
-                if (rejected.isEmpty()
-                        || !rejected.remove(
-                                new RecordId(
-                                        reader.name().topic(),
-                                        reader.name().partition(),
-                                        first.start))) {
+                if (offsets == null || !offsets.containsOffset(first.start)) {
                     stored++;
                 }
                 first.start++;
                 if (first.start == first.end) {
                     ranges.removeFirst();
+                }
+            }
+            if (offsets != null) {
+                offsets.removeBefore(reader.neededFrom());
+                if (offsets.isEmpty()) {
+                    rejected.remove(reader.name());
                 }
             }
         }

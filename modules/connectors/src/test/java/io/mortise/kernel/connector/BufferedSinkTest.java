@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.ConnectorStatus.State;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
@@ -18,8 +19,9 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** A sink that is still writing an earlier batch when a record cannot be converted. */
+/** A sink that is still writing earlier batches when a record is rejected or a write fails. */
 class BufferedSinkTest {
     /** Reports its records as durable only when it is asked to finish. */
     private static final class LateSystem extends MemorySystem {
@@ -37,7 +39,8 @@ class BufferedSinkTest {
                 }
 
                 @Override
-                public Map<SinkPartition, Long> flush() {
+                public Map<SinkPartition, Long> flush() throws Exception {
+                    step.at(Moment.FLUSH, context);
                     return Map.of();
                 }
 
@@ -53,6 +56,54 @@ class BufferedSinkTest {
                 public void close() {}
             };
         }
+    }
+
+    @Test
+    void rejectedRecordIsReportedOnceIfItsBufferedBatchIsRetried() throws Exception {
+        var system = new LateSystem();
+        var flushes = new AtomicInteger();
+        system.step =
+                (_, _) -> {
+                    if (system.arrived.size() == 1 && flushes.incrementAndGet() == 2) {
+                        throw new RetriableException("the write failed", null);
+                    }
+                };
+        try (var node = new ConnectorNode()) {
+            node.topic("t", 1);
+            node.install(system);
+            node.append("t", 0, "not JSON", "1");
+            node.connector(
+                    "c",
+                    List.of("t"),
+                    Map.of(
+                            "errors.tolerance", "all",
+                            "transforms", "h",
+                            "transforms.h.type", "HoistField$Value",
+                            "transforms.h.field", "v"));
+            Await.until("the retry", () -> system.arrived.size() == 2);
+
+            assertThat(node.runtime.status("c").rejected()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void reusedOffsetIsNotTakenForARejectedRecord() {
+        var offsets = new RejectedOffsets();
+        offsets.add(record(4, 100));
+        offsets.add(record(5, 101));
+        offsets.removeBefore(5);
+        assertThat(offsets.contains(record(5, 101))).isTrue();
+        assertThat(offsets.contains(record(6, 101))).isFalse();
+        assertThat(offsets.contains(record(5, 200))).isFalse();
+
+        offsets.add(record(4, 200));
+        assertThat(offsets.contains(record(5, 200))).isFalse();
+        offsets.removeBefore(5);
+        assertThat(offsets.isEmpty()).isTrue();
+    }
+
+    private static SinkRecord record(long offset, long timestamp) {
+        return new SinkRecord("t", "t", 0, offset, timestamp, null, null, List.of());
     }
 
     @Test

@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.connector.redis.sink.RedisSink;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RejectedRecordException;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.junit.jupiter.api.AfterEach;
@@ -73,9 +74,28 @@ class UnknownErrorTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"denied", "readonly"})
+    void refusedRecordsWaitForAnotherToCompareWith(String key) throws Exception {
+        try (var harness = harness("all", key, key);
+                var run = harness.task()) {
+            run.start();
+            assertThatThrownBy(() -> run.put(10))
+                    .isInstanceOf(RetriableException.class)
+                    .hasMessageContainingAll("NOPERM", "t-0 offset 0");
+            run.stop();
+            assertThat(run.rejected()).isEmpty();
+
+            harness.append(0, 2, "open", "{\"n\": 1}".getBytes(UTF_8));
+            run.finish();
+            assertThat(run.rejected()).map(it -> it.source().offset()).containsExactly(0L, 1L);
+            assertThat(server.ask(Command.XLEN, "open")).isEqualTo(1L);
+        }
+    }
+
     @Test
-    void errorOfAllKeysRejectsNone() throws Exception {
-        try (var harness = harness("all", "denied1", "denied2");
+    void withoutToleranceAnErrorOfAllKeysStopsTheSink() throws Exception {
+        try (var harness = harness("none", "denied1", "denied2");
                 var run = harness.task()) {
             assertThatThrownBy(run::finish)
                     .isInstanceOf(RefusedException.class)

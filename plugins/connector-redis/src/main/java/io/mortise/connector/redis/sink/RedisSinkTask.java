@@ -176,6 +176,9 @@ final class RedisSinkTask implements SinkTask {
                 writes.set(i, write.refused(message(answer)));
                 continue;
             }
+            if (tolerant && RedisClient.isLastingError(answer)) {
+                throw undecided(write.source(), message(answer));
+            }
             RedisClient.checked(answer);
             String type = answer == null ? "none" : text(answer);
             if (!type.equals("none") && !type.equals(wanted)) {
@@ -190,6 +193,17 @@ final class RedisSinkTask implements SinkTask {
                                         + wanted));
             }
         }
+    }
+
+    /**
+     * Returns the failure for a batch in which Redis refuses every key. The cause may be the server
+     * or the records, and a retry can tell as soon as its batch has a key that is accepted.
+     */
+    private static RetriableException undecided(SinkRecord record, String why) {
+        return new RetriableException(
+                "Redis rejected a command: %s (at record %s-%d offset %d)"
+                        .formatted(why, record.topic(), record.partition(), record.offset()),
+                null);
     }
 
     private static String message(@Nullable Object error) {
@@ -233,6 +247,15 @@ final class RedisSinkTask implements SinkTask {
                         return why == null ? it : it.refused(why);
                     });
             return false;
+        }
+        if (tolerant && !notQueued.isEmpty()) {
+            SinkRecord first =
+                    sent.stream()
+                            .map(Write::source)
+                            .filter(notQueued::containsKey)
+                            .findFirst()
+                            .orElseThrow();
+            throw undecided(first, Objects.requireNonNull(notQueued.get(first)));
         }
         List<?> answers = result(replies);
         if (answers == null) {

@@ -58,6 +58,25 @@ class SinkValuesTest {
         }
     }
 
+    @Test
+    void localTimeThatNamesNoSingleInstantIsRejected() throws Exception {
+        try (SinkFixture fixture =
+                new SinkFixture(
+                        Kind.POSTGRESQL,
+                        "id int PRIMARY KEY, at timestamptz",
+                        "db.timezone=Europe/Berlin",
+                        "errors.tolerance=all")) {
+            fixture.send("1", "{\"at\": \"2026-03-29T02:30:00\"}")
+                    .send("2", "{\"at\": \"2026-10-25T02:30:00\"}")
+                    .send("3", "{\"at\": \"2026-10-25T02:30:00+01:00\"}")
+                    .send("4", "{\"at\": \"2026-10-25T03:30:00\"}")
+                    .carry();
+            assertThat(fixture.rows("id, at AT TIME ZONE 'UTC'"))
+                    .containsExactly("3|2026-10-25 01:30:00", "4|2026-10-25 02:30:00");
+            assertThat(fixture.rejected()).hasSize(2).allMatch(it -> it.contains("clocks change"));
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"MYSQL", "MARIADB"})
     void everyTypeOfMySqlTakesItsValue(Kind kind) throws Exception {

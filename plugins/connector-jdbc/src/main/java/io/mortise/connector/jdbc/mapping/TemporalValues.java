@@ -130,7 +130,7 @@ final class TemporalValues {
                                         LocalTime.parse(withoutZone(text))
                                                 .atDate(LocalDate.EPOCH)));
                 case LOCAL_TIMESTAMP -> WRITTEN.format(fitting(column, local(text)));
-                default -> WRITTEN.format(fitting(column, utc(text))) + UTC;
+                default -> WRITTEN.format(fitting(column, utc(column, text))) + UTC;
             };
         } catch (DateTimeException e) {
             throw new RecordMappingException(
@@ -176,8 +176,18 @@ final class TemporalValues {
                 : LocalDateTime.from(parsed);
     }
 
-    private LocalDateTime utc(String text) {
+    private LocalDateTime utc(Column column, String text) throws RecordMappingException {
         TemporalAccessor parsed = parse(text);
+        if (parsed instanceof LocalDateTime local
+                && !round
+                && zone.getRules().getValidOffsets(local).size() != 1) {
+            throw new RecordMappingException(
+                    "the value for column '"
+                            + column.name()
+                            + "' is a time that is skipped or repeated when the clocks change in "
+                            + zone
+                            + "; append its offset");
+        }
         OffsetDateTime moment =
                 parsed instanceof OffsetDateTime given
                         ? given

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.util.stream.Stream;
 
 /** A database that refuses rows with an error that the sink does not know. */
 @Tag("system")
@@ -26,13 +27,16 @@ class UnknownErrorTest {
     private static final String BAD = "{\"n\": -1}";
 
     /** Returns a sink whose table refuses a row with an SQLSTATE while a condition holds. */
-    private static SinkFixture postgres(String tolerance, String state, String condition)
-            throws Exception {
+    private static SinkFixture postgres(
+            String tolerance, String state, String condition, String... settings) throws Exception {
         var fixture =
                 new SinkFixture(
                         Kind.POSTGRESQL,
                         "id int PRIMARY KEY, n int",
-                        "errors.tolerance=" + tolerance);
+                        Stream.concat(
+                                        Stream.of("errors.tolerance=" + tolerance),
+                                        Stream.of(settings))
+                                .toArray(String[]::new));
         fixture.database()
                 .execute(
                         """
@@ -96,6 +100,31 @@ class UnknownErrorTest {
             assertRetries(fixture.send("1", BAD));
             fixture.send("2", "{}").carry();
             assertThat(fixture.rows("id")).containsExactly("2");
+            assertThat(fixture.rejected()).hasSize(1);
+        }
+    }
+
+    @Test
+    void rowIsComparedWithRowsAfterASchemaChange() throws Exception {
+        try (SinkFixture fixture = postgres("all", "XX123", "NEW.n < 0", "auto.evolve=true")) {
+            fixture.send("1", BAD)
+                    .send("2", "{\"n\": -1, \"a\": 1}")
+                    .send("3", "{\"xmin\": 1}")
+                    .send("4", "{\"b\": 4}");
+            fixture.run().start();
+            fixture.run().put(10);
+            assertThat(fixture.rows("id")).containsExactly("4");
+            assertThat(fixture.rejected()).hasSize(3);
+        }
+    }
+
+    @Test
+    void earlySchemaChangeKeepsALargeIntegerExact() throws Exception {
+        try (SinkFixture fixture = postgres("all", "XX123", "true", "auto.evolve=true")) {
+            fixture.send("1", "{\"large\": 9007199254740993}").send("2", "{\"large\": 0.5}");
+            assertRetries(fixture);
+            fixture.database().execute("DROP TRIGGER checks ON " + fixture.table());
+            assertThat(fixture.carry().rows("large")).containsExactly("9007199254740993");
             assertThat(fixture.rejected()).hasSize(1);
         }
     }

@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -68,12 +70,21 @@ final class Batches {
     void write(List<SinkRecord> records, Rejections rejections)
             throws SQLException, RetriableException, RejectedRecordException {
         Set<String> renewed = new HashSet<>();
+        Map<SinkRecord, Optional<String>> changedEarly = new HashMap<>();
         int from = 0;
         while (from < records.size()) {
-            var batch = new Batch(renewed);
-            from = batch.map(records, from);
-            batch.write();
+            var batch = new Batch(renewed, changedEarly);
+            int end = batch.map(records, from);
+            try {
+                batch.write();
+            } catch (RetriableException undecided) {
+                if (batch.changeTableEarly()) {
+                    continue;
+                }
+                throw undecided;
+            }
             batch.commit(rejections);
+            from = end;
         }
     }
 
@@ -83,9 +94,12 @@ final class Batches {
                 && one.topic().equals(other.topic());
     }
 
+    private record NextChange(SinkRecord record, TableChanges.Change change) {}
+
     /** The records that are written in one transaction. */
     private final class Batch {
         private final Set<String> renewed;
+        private final Map<SinkRecord, Optional<String>> changedEarly;
         private final List<SinkRecord> taken = new ArrayList<>();
         private final List<Row> rows = new ArrayList<>();
         private final List<RejectedRecord> rejected = new ArrayList<>();
@@ -93,12 +107,18 @@ final class Batches {
         /** The first rejected record if errors are not tolerated. No later record is written. */
         private @Nullable RejectedRecord stopped;
 
+        /** The schema change at which the batch ends, or null. */
+        private @Nullable NextChange nextChange;
+
         /**
          * Creates an empty batch.
          *
          * @param renewed the topics whose table definition was already reloaded for these records
+         * @param changedEarly the records whose schema change was tried early, each with the reason
+         *     if it was refused
          */
-        Batch(Set<String> renewed) {
+        Batch(Set<String> renewed, Map<SinkRecord, Optional<String>> changedEarly) {
+            this.changedEarly = changedEarly;
             this.renewed = renewed;
         }
 
@@ -114,6 +134,12 @@ final class Batches {
                     tables.open(record.origin());
                     TableChanges.Change change = tables.needed(document);
                     if (change != null && !rows.isEmpty()) {
+                        Optional<String> refusal =
+                                changedEarly.getOrDefault(record, Optional.empty());
+                        if (refusal.isPresent()) {
+                            throw new RecordMappingException(refusal.get());
+                        }
+                        nextChange = new NextChange(record, change);
                         return i;
                     }
                     if (change != null) {
@@ -128,6 +154,44 @@ final class Batches {
                 taken.add(record);
             }
             return records.size();
+        }
+
+        /**
+         * Rolls back and makes the schema change at which the batch ends, so that a row with an
+         * unknown error can be compared with the rows after that change.
+         *
+         * @return true if the records should be mapped again
+         */
+        boolean changeTableEarly() throws SQLException {
+            NextChange next = nextChange;
+            if (next == null
+                    || !settings.tolerateBadRecords()
+                    || changedEarly.containsKey(next.record())) {
+                return false;
+            }
+            connection.rollback();
+            try {
+                requireExactRows(next);
+                tables.change(next.record().origin(), next.change());
+                changedEarly.put(next.record(), Optional.empty());
+            } catch (RecordMappingException e) {
+                changedEarly.put(next.record(), Optional.of(String.valueOf(e.getMessage())));
+            }
+            return true;
+        }
+
+        /** Refuses the change if the table would refuse it once the batch's rows are stored. */
+        private void requireExactRows(NextChange next) throws RecordMappingException {
+            String table = settings.tableFor(next.record().origin());
+            for (Row row : rows) {
+                SinkRecord record = row.source();
+                if (settings.tableFor(record.origin()).equals(table)) {
+                    TableChanges.requireExact(
+                            next.change(),
+                            Document.of(record, types.read(record.headers()), settings),
+                            settings);
+                }
+            }
         }
 
         private Row row(Document document) throws SQLException, RecordMappingException {

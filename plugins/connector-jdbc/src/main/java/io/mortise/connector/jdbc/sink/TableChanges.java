@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.math.BigDecimal;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -295,12 +296,29 @@ final class TableChanges {
                         + " LIMIT 1";
         try (ResultSet rows = statement.executeQuery(sql)) {
             if (rows.next()) {
-                throw new RecordMappingException(
-                        "column '"
-                                + column
-                                + "' contains integers that a double cannot hold, so it cannot"
-                                + " be widened to store a fraction");
+                throw notWidened(column);
             }
         }
+    }
+
+    /** Refuses a change that would round an integer of a record that is not stored yet. */
+    static void requireExact(Change change, Document document, SinkSettings settings)
+            throws RecordMappingException {
+        for (var member : document.members(settings).entrySet()) {
+            JsonNode value = member.getValue();
+            if (value.isNumber()
+                    && value.decimalValue().abs().compareTo(new BigDecimal(MAX_EXACT)) > 0
+                    && change.widened().stream().anyMatch(member.getKey()::equalsIgnoreCase)) {
+                throw notWidened(member.getKey());
+            }
+        }
+    }
+
+    private static RecordMappingException notWidened(String column) {
+        return new RecordMappingException(
+                "column '"
+                        + column
+                        + "' contains integers that a double cannot hold, so it cannot"
+                        + " be widened to store a fraction");
     }
 }

@@ -138,6 +138,26 @@ class CurrentClickHouseTest {
                     Float32                             | 1e30                        | 1e30                       | 1e39
                     Float64                             | "inf"                       | inf                        | "1e400"
                     String                              | "\\ud83d\\ude00"            | 😀                         | "\\ude00"
+                    DateTime                            | "2026-01-01T00:00:05.000Z"  | 2026-01-01 00:00:05        | "2026-01-01T00:00:05.9Z"
+                    DateTime                            | "1970-01-01T02:00:00+0200"  | 1970-01-01 00:00:00        | "1970-01-01T00:00:00+02:00"
+                    DateTime                            | "2026-01-01"                | 2026-01-01 00:00:00        | "2026-01-01T00:00:00+99:99"
+                    DateTime('Europe/Berlin')           | "2026-03-29 03:30:00"       | 2026-03-29 03:30:00        | "2026-03-29 02:30:00"
+                    DateTime64(3, 'Europe/Berlin')      | "2026-10-25T02:30:00+01:00" | 2026-10-25 02:30:00.000    | "2026-10-25 02:30:00"
+                    DateTime64(3)                       | "2026-01-01T00:00:05.1230Z" | 2026-01-01 00:00:05.123    | "2026-01-01T00:00:05.1239Z"
+                    DateTime64(3)                       | "1767225605.1230"           | 2026-01-01 00:00:05.123    | "1767225605.1239"
+                    Date                                | "2026-01-01"                | 2026-01-01                 | "2026-01-01T23:00:00Z"
+                    Time                                | "-100:00:00"                | -100:00:00                 | "12:00"
+                    Time                                | 3600                        | 01:00:00                   | 99999999
+                    Time64(3)                           | "12:00:00.1230"             | 12:00:00.123               | "12:00:00.1239"
+                    Time64(3)                           | 3600                        | 00:00:03.600               | "12:61:00"
+                    Enum8('x' = 1)                      | 1                           | x                          | 257
+                    Enum16('x' = 1)                     | "1"                         | x                          | 65537
+                    Enum8('x' = 1)                      | "x"                         | x                          | "257"
+                    Polygon                             | [[[1, 2]]]                  | [[(1,2)]]                  | [[[1, null]]]
+                    Variant(Date, UInt8)                | 200                         | 200                        | 300
+                    Variant(Date, String)               | "soon"                      | soon                       | "2026-02-31"
+                    Variant(Array(UInt8), String)       | null                        | \\N                        | [300]
+                    JSON                                | {"a": "2026-02-31"}         | {"a":"2026-02-31"}         | 5
                     JSON                                | {"a": {"b": [1]}}           | {"a":{"b":[1]}}            | 5
                     """)
     void valueIsStoredOrRejected(String type, String valid, String stored, String invalid)
@@ -168,6 +188,32 @@ class CurrentClickHouseTest {
             }
         }
         assertThat(execute("SELECT n, v FROM t")).isEqualTo("1\t7\n1\t7\n");
+    }
+
+    @Test
+    void memberWhoseNameDiffersInCaseIsChecked() throws Exception {
+        createTable("v UInt8, t Tuple(a UInt8)");
+        try (SinkHarness harness = harness("t");
+                SinkRun run = harness.task()) {
+            append(harness, 0, "{\"n\": 0, \"V\": 300}");
+            append(harness, 1, "{\"n\": 1, \"V\": 200}");
+            append(harness, 2, "{\"n\": 2, \"t\": {\"A\": 300}}");
+            run.finish();
+            assertThat(execute("SELECT n, v FROM t")).isEqualTo("1\t200\n");
+            assertThat(run.rejected()).hasSize(2);
+        }
+    }
+
+    @Test
+    void roundValuesLetsTheServerCutDigitsOff() throws Exception {
+        createTable("at DateTime, price Decimal(3, 2)");
+        var settings = Map.of("url", URL, "table", "t", "round.values", "true");
+        try (var harness = new SinkHarness(new ClickHouseSink(), "rows", settings, "plant");
+                SinkRun run = harness.task()) {
+            append(harness, 0, "{\"at\": \"2026-01-01T00:00:05.9Z\", \"price\": 1.259}");
+            run.finish();
+            assertThat(execute("SELECT at, price FROM t")).isEqualTo("2026-01-01 00:00:05\t1.25\n");
+        }
     }
 
     @Test

@@ -46,7 +46,7 @@ class DatabaseSinksTest {
     private final List<Request> writes = new CopyOnWriteArrayList<>();
     private volatile int status = 200;
     private volatile String answer = "";
-    private volatile String knownSettings = TOKEN + "\nasync_insert\n";
+    private volatile String knownSettings = TOKEN + "\nasync_insert\ntimezone=Europe/Berlin\n";
     private volatile String description = "";
     private volatile Predicate<String> isUnavailable = _ -> false;
     private HttpServer server;
@@ -336,6 +336,10 @@ class DatabaseSinksTest {
                     Map(String, UInt8)       | {"a": 1}         | false
                     DateTime                 | 1767225          | true
                     DateTime                 | "1767225600"     | false
+                    DateTime                 | "2026-01-01 00:00:05.9" | true
+                    DateTime                 | "2026-03-29 02:30:00"   | true
+                    DateTime('UTC')          | "2026-03-29 02:30:00"   | false
+                    Date                     | "2026-01-01 23:00:00"   | true
                     DateTime64(3)            | 1767225600       | true
                     DateTime64(3)            | 1767225600000    | false
                     DateTime64(3)            | "1767225600.5"   | false

@@ -11,14 +11,13 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.time.DateTimeException;
-import java.time.LocalDate;
-import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,16 +36,16 @@ final class ClickHouseColumns {
 
     private static final Pattern UUID =
             Pattern.compile("\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}");
-    private static final Pattern SECONDS = Pattern.compile("(\\d{9,10})(?:\\.\\d+)?");
+    private static final Pattern SECONDS = Pattern.compile("(\\d{9,10})(?:\\.(\\d+))?");
     private static final Pattern MILLISECONDS = Pattern.compile("\\d{13}");
 
     /** The start of the year 2300, where the range of DateTime64 ends. */
     private static final long END_SECONDS = 10_413_792_000L;
 
-    private static final Pattern TIME =
-            Pattern.compile(
-                    "(\\d{4})-(\\d\\d)-(\\d\\d)(?:[T"
-                        + " ](\\d\\d):(\\d\\d):(\\d\\d)(?:\\.\\d+)?(?:Z|[-+]\\d\\d:?\\d\\d)?)?");
+    /** 999:59:59, where the range of Time ends. */
+    private static final long MAX_TIME_SECONDS = 3_599_999;
+
+    private static final String POINT = "Tuple(Float64, Float64)";
 
     /** Tests the current value, and reads it to its end if it is valid. */
     private interface Check {
@@ -67,14 +66,25 @@ final class ClickHouseColumns {
     private record Column(String type, Check check) {}
 
     private final boolean readsSecondsInText;
+    private final ZoneId serverZone;
+    private final boolean cutsDigits;
     private final Map<String, Column> columns = new HashMap<>();
+
+    /** Current servers give a member to a column whose name differs only in case. */
+    private final Map<String, Column> columnsIgnoringCase =
+            new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     /**
      * Takes the result of {@code DESCRIBE TABLE} in the format TabSeparated.
      *
      * @param readsSecondsInText false if the server takes digits in text for a calendar date
+     * @param serverZone the zone of the columns that name none
+     * @param cutsDigits true if the server may cut off the last digits of a time or a decimal
      */
-    ClickHouseColumns(String description, boolean readsSecondsInText) {
+    ClickHouseColumns(
+            String description, boolean readsSecondsInText, ZoneId serverZone, boolean cutsDigits) {
+        this.serverZone = serverZone;
+        this.cutsDigits = cutsDigits;
         this.readsSecondsInText = readsSecondsInText;
         for (String line : description.lines().toList()) {
             String[] fields = line.split("\t", -1);
@@ -85,6 +95,7 @@ final class ClickHouseColumns {
                         new Column(type.innermost().name(), check(type)));
             }
         }
+        columnsIgnoringCase.putAll(columns);
     }
 
     private Check check(ClickHouseType type) {
@@ -94,7 +105,12 @@ final class ClickHouseColumns {
                 Check inner = check(type.wrapped());
                 yield it -> it.hasToken(JsonToken.VALUE_NULL) || inner.accepts(it);
             }
-            case "Variant", "Dynamic", "JSON", "Object" -> ClickHouseColumns::skip;
+            case "Dynamic", "JSON", "Object" -> ClickHouseColumns::skip;
+            case "Variant" -> variant(type);
+            case "Point" -> check(ClickHouseType.parse(POINT));
+            case "Ring", "LineString" -> array(check(ClickHouseType.parse("Point")));
+            case "Polygon", "MultiLineString" -> array(check(ClickHouseType.parse("Ring")));
+            case "MultiPolygon" -> array(check(ClickHouseType.parse("Polygon")));
             case "Array" -> array(check(type.wrapped()));
             case "Nested" -> array(tuple(type));
             case "Tuple" -> tuple(type);
@@ -132,6 +148,38 @@ final class ClickHouseColumns {
                 valid = key.accepts(it) && it.nextToken() != null && value.accepts(it);
             }
             return valid;
+        };
+    }
+
+    /**
+     * A single value must fit one of the types. The server prefers a date to a string, also for a
+     * day that does not exist. It chooses among several types for arrays and objects by rules of
+     * its own, so those are not checked.
+     */
+    private Check variant(ClickHouseType type) {
+        List<Check> single = new ArrayList<>();
+        List<Check> dates = new ArrayList<>();
+        List<Check> containers = new ArrayList<>();
+        for (String argument : type.arguments()) {
+            var choice = ClickHouseType.parse(argument);
+            switch (choice.name()) {
+                case "Date", "Date32", "DateTime", "DateTime64" -> dates.add(check(choice));
+                case "Array", "Map", "Tuple", "JSON" -> containers.add(check(choice));
+                default -> single.add(check(choice));
+            }
+        }
+        single.addAll(dates);
+        return it -> {
+            if (it.currentToken().isStructStart()) {
+                return containers.size() == 1 ? containers.getFirst().accepts(it) : skip(it);
+            }
+            boolean isDate = !dates.isEmpty() && ClickHouseTimes.resemblesDate(it.getText());
+            for (Check choice : isDate ? dates : single) {
+                if (choice.accepts(it)) {
+                    return true;
+                }
+            }
+            return it.hasToken(JsonToken.VALUE_NULL);
         };
     }
 
@@ -188,14 +236,14 @@ final class ClickHouseColumns {
     }
 
     /** The server would cut off the digits for which the column has no room. */
-    private static boolean isDecimal(String text, int precision, int scale) {
+    private boolean isDecimal(String text, int precision, int scale) {
         if (text.length() > MAX_DECIMAL_LENGTH || !NUMBER.matcher(text).matches()) {
             return false;
         }
         try {
             BigDecimal value = new BigDecimal(text).stripTrailingZeros();
             return value.signum() == 0
-                    || (value.scale() <= scale
+                    || ((cutsDigits || value.scale() <= scale)
                             && (long) value.precision() - value.scale() <= precision - scale);
         } catch (NumberFormatException | ArithmeticException _) {
             return false;
@@ -222,33 +270,61 @@ final class ClickHouseColumns {
         return switch (type.name()) {
             case "Bool" -> (_, it) -> !it.isEmpty();
             case "UUID" -> (_, it) -> UUID.matcher(it).matches();
-            case "Date" -> (_, it) -> isTime(it, 1970, 2105);
-            case "Date32" -> (_, it) -> isTime(it, 1900, 2299);
-            case "DateTime" ->
-                    (token, it) ->
-                            fits(it, false, Integer.SIZE)
-                                    ? (token.isNumeric() || readsSecondsInText)
-                                            && isPlausible(it, 0)
-                                    : isTime(it, 1970, 2105);
+            case "Enum8" -> (token, it) -> !token.isNumeric() || fits(it, true, Byte.SIZE);
+            case "Enum16" -> (token, it) -> !token.isNumeric() || fits(it, true, Short.SIZE);
+            case "Date" -> (_, it) -> ClickHouseTimes.isDate(it, 1970, 2105);
+            case "Date32" -> (_, it) -> ClickHouseTimes.isDate(it, 1900, 2299);
+            case "DateTime" -> {
+                ClickHouseTimes times = times(type, 0);
+                yield (token, it) ->
+                        fits(it, false, Integer.SIZE)
+                                ? (token.isNumeric() || readsSecondsInText) && isPlausible(it, 0)
+                                : times.isDateTime(it, 1970, 2105);
+            }
             case "DateTime64" -> {
-                int precision =
-                        type.arguments().isEmpty()
-                                ? 3
-                                : Integer.parseInt(type.arguments().getFirst());
-                yield (token, it) -> isDateTime64(token, it, precision);
+                int precision = precision(type);
+                ClickHouseTimes times = times(type, precision);
+                yield (token, it) -> isDateTime64(token, it, precision, times);
+            }
+            case "Time", "Time64" -> {
+                int precision = type.name().equals("Time") ? 0 : precision(type);
+                ClickHouseTimes times = times(type, precision);
+                long end = (MAX_TIME_SECONDS + 1) * Math.powExact(10L, precision);
+                yield (token, it) ->
+                        token.isNumeric()
+                                ? fits(it, true, Long.SIZE - 1)
+                                        && Math.abs(Long.parseLong(it)) < end
+                                : times.isTime(it);
             }
             default -> null;
         };
     }
 
+    private static int precision(ClickHouseType type) {
+        return type.arguments().isEmpty() ? 3 : Integer.parseInt(type.arguments().getFirst());
+    }
+
+    /** A column's own zone is its last argument, in quotes. */
+    private ClickHouseTimes times(ClickHouseType type, int precision) {
+        String last = type.arguments().isEmpty() ? "" : type.arguments().getLast();
+        return new ClickHouseTimes(
+                last.startsWith("'")
+                        ? ClickHouseTimes.zone(last.replace("'", ""), serverZone)
+                        : serverZone,
+                cutsDigits ? Integer.MAX_VALUE : precision);
+    }
+
     /** The server reads an integer in the column's unit, and other numbers as seconds. */
-    private static boolean isDateTime64(JsonToken token, String text, int precision) {
+    private static boolean isDateTime64(
+            JsonToken token, String text, int precision, ClickHouseTimes times) {
         if (token == JsonToken.VALUE_NUMBER_INT
                 || (precision == 3 && MILLISECONDS.matcher(text).matches())) {
             return fits(text, true, Long.SIZE) && isPlausible(text, precision);
         }
         Matcher seconds = SECONDS.matcher(text);
-        return seconds.matches() ? isPlausible(seconds.group(1), 0) : isTime(text, 1900, 2299);
+        return seconds.matches()
+                ? isPlausible(seconds.group(1), 0) && times.holds(seconds.group(2))
+                : times.isDateTime(text, 1900, 2299);
     }
 
     /** Tests a 64-bit integer whose last {@code precision} digits are fractions of a second. */
@@ -278,26 +354,6 @@ final class ClickHouseColumns {
         return text.length() > first && text.length() <= MAX_INTEGER_LENGTH;
     }
 
-    private static boolean isTime(String text, int firstYear, int lastYear) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            return false;
-        }
-        try {
-            if (time.group(4) != null) {
-                var _ = LocalTime.of(number(time, 4), number(time, 5), number(time, 6));
-            }
-            int year = LocalDate.of(number(time, 1), number(time, 2), number(time, 3)).getYear();
-            return year >= firstYear && year <= lastYear;
-        } catch (DateTimeException _) {
-            return false;
-        }
-    }
-
-    private static int number(Matcher match, int group) {
-        return Integer.parseInt(match.group(group));
-    }
-
     /**
      * Reads a JSON object from its start to its end, and returns why it must not be inserted, or
      * null.
@@ -305,6 +361,9 @@ final class ClickHouseColumns {
     @Nullable String violation(JsonParser parser) throws IOException {
         for (String name; (name = parser.nextFieldName()) != null; ) {
             Column column = columns.get(name);
+            if (column == null) {
+                column = columnsIgnoringCase.get(name);
+            }
             parser.nextToken();
             if (column == null) {
                 parser.skipChildren();
@@ -331,12 +390,18 @@ final class ClickHouseColumns {
     }
 
     private static String hint(Column column) {
-        if (column.type().equals("Decimal")) {
-            return ": write a number with no more digits than the column stores";
-        }
-        return column.type().startsWith("DateTime")
-                ? ": write ISO 8601 text, or a number in the column's unit that gives a time from"
-                        + " 1973 on"
-                : "";
+        return switch (column.type()) {
+            case "Decimal" ->
+                    ": write a number with no more digits than the column stores, or set"
+                            + " round.values";
+            case "Date", "Date32" -> ": write a date such as 2026-12-31, without a time of day";
+            case "Time", "Time64" ->
+                    ": write a time such as 23:59:59, with no more digits than the column stores";
+            case "DateTime", "DateTime64" ->
+                    ": write ISO 8601 text, or a number in the column's unit that gives a time from"
+                        + " 1973 on. More digits of a second than the column stores need"
+                        + " round.values, and a time at a change of the clocks needs its offset";
+            default -> "";
+        };
     }
 }

@@ -29,6 +29,8 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -44,6 +46,7 @@ import java.util.stream.Collectors;
  */
 final class ClickHouseDestination implements Destination {
     private static final String TOKEN = "insert_deduplication_token";
+    private static final String ZONE_PREFIX = "timezone=";
     private static final JsonFactory JSON = new JsonFactory();
     private static final Pattern CODE = Pattern.compile("^Code: (\\d{1,9})", Pattern.MULTILINE);
 
@@ -76,6 +79,8 @@ final class ClickHouseDestination implements Destination {
 
     /** The query settings that the server knows. */
     private volatile Map<String, String> known = Map.of();
+
+    private ZoneId zone = ZoneOffset.UTC;
 
     /** False after a failure, because another version of the server may answer then. */
     private boolean knowsServer;
@@ -155,7 +160,18 @@ final class ClickHouseDestination implements Destination {
             if (!succeeded(names)) {
                 return failedQuery(client, names);
             }
-            wanted.keySet().retainAll(new String(names.body(), UTF_8).lines().toList());
+            List<String> lines = new String(names.body(), UTF_8).lines().toList();
+            wanted.keySet().retainAll(lines);
+            zone =
+                    lines.stream()
+                            .filter(it -> it.startsWith(ZONE_PREFIX))
+                            .map(
+                                    it ->
+                                            ClickHouseTimes.zone(
+                                                    it.substring(ZONE_PREFIX.length()),
+                                                    ZoneOffset.UTC))
+                            .findFirst()
+                            .orElse(ZoneOffset.UTC);
             known = wanted;
             knowsServer = true;
         }
@@ -168,7 +184,10 @@ final class ClickHouseDestination implements Destination {
         // A server that is recent enough to know the token also reads digits in text as seconds.
         columns =
                 new ClickHouseColumns(
-                        new String(description.body(), UTF_8), known.containsKey(TOKEN));
+                        new String(description.body(), UTF_8),
+                        known.containsKey(TOKEN),
+                        zone,
+                        settings.flag("round.values"));
         return null;
     }
 
@@ -212,16 +231,22 @@ final class ClickHouseDestination implements Destination {
                         entry("input_format_null_as_default", "0"),
                         entry("input_format_ipv4_default_on_conversion_error", "0"),
                         entry("input_format_ipv6_default_on_conversion_error", "0"),
+                        // A JSON or Dynamic column would store the text 2026-02-31 as March 3.
+                        entry("input_format_try_infer_dates", "0"),
+                        entry("input_format_try_infer_datetimes", "0"),
                         entry("date_time_input_format", "best_effort")));
     }
 
+    /** Returns a query for the settings that the server knows, and for its time zone. */
     private static String selectNames(Set<String> names) {
         return names.stream()
                 .collect(
                         Collectors.joining(
                                 "', '",
                                 "SELECT name FROM system.settings WHERE name IN ('",
-                                "') FORMAT TabSeparated"));
+                                "') UNION ALL SELECT concat('"
+                                        + ZONE_PREFIX
+                                        + "', timezone()) FORMAT TabSeparated"));
     }
 
     /**

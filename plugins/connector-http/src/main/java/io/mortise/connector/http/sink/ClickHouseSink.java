@@ -41,6 +41,13 @@ public final class ClickHouseSink extends DatabaseSink {
                         .oneOf("reject", "ignore")
                         .orElse("reject")
                         .in(ROWS),
+                Setting.flag(
+                                "round.values",
+                                "accept a time or a decimal with more digits than its column"
+                                        + " stores, instead of rejecting it. The server cuts those"
+                                        + " digits off")
+                        .orElse("false")
+                        .in(ROWS),
                 Setting.integer(
                                 "batch.max.records",
                                 "the maximum number of rows in one insert. The default is high,"

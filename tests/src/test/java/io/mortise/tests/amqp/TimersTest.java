@@ -201,6 +201,31 @@ class TimersTest {
         assertThat(late.getProperties().getHeaders()).containsEntry("x-delay", -200L);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"later", "amq.fanout"})
+    void aHistoryReplaysNoMessageBeforeItIsDue(String entrance) throws Exception {
+        channel.exchangeDeclare(
+                "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
+        channel.exchangeDeclare("history", "x-recent-history", true);
+        channel.exchangeBind("later", "amq.fanout", "");
+        channel.exchangeBind("history", "later", "");
+        publish(entrance, "k", "late", Map.of("x-delay", 300));
+
+        String during = channel.queueDeclare().getQueue();
+        channel.queueBind(during, "history", "");
+        consume(during);
+        passWithoutDelivery(299);
+        advance(50);
+
+        assertThat(deliveries.take().getProperties().getHeaders()).containsEntry("x-delay", -300L);
+        passWithoutDelivery(100);
+        String after = channel.queueDeclare().getQueue();
+        channel.queueBind(after, "history", "");
+        consume(after);
+        assertThat(deliveries.take().getProperties().getHeaders()).containsEntry("x-delay", -300L);
+        passWithoutDelivery(100);
+    }
+
     private void advance(long millis) {
         clock.advanceNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     }

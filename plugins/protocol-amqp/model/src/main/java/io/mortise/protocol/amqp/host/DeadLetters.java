@@ -260,12 +260,12 @@ final class DeadLetters {
             }
             targets.refusing().forEach(queue -> host.warnings().deadLetterRefused(queue.name()));
         }
-        if (!targets.remembering().isEmpty()) {
+        if (!targets.histories().isEmpty()) {
             // Access rules trust the death history only if the message has the keys of a letter.
             BasicProperties ofLetter =
                     properties.withLogHeaders(letter.keys().addTo(properties.logHeaders()));
             host.histories()
-                    .remember(host.table(), targets.remembering(), name, key, ofLetter, payload);
+                    .remember(host.table(), targets.histories(), name, key, ofLetter, payload);
         }
         int count = targets.count();
         if (count == 0) {

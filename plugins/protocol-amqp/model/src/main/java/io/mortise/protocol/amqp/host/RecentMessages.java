@@ -8,12 +8,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.LongString;
+import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.Route;
 import io.mortise.protocol.amqp.routing.RoutingTable;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.TransientDefinitions;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.runtime.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -51,6 +54,7 @@ public final class RecentMessages {
     private static final String NOT_KEPT = "x-recent-history-no-store";
 
     private final TenantId tenant;
+    private final Clock clock;
     private final @Nullable TransientDefinitions store;
 
     /** Starts at a random number, so that the runs of the plugin use different keys. */
@@ -61,6 +65,7 @@ public final class RecentMessages {
 
     RecentMessages(TenantId tenant, ProtocolContext context) {
         this.tenant = tenant;
+        this.clock = context.clock();
         this.store = context.transientDefinitions();
         this.numbers = new AtomicLong(context.random().nextLong());
     }
@@ -109,25 +114,36 @@ public final class RecentMessages {
     }
 
     /**
-     * Stores a message in the history of each recent-history exchange that it passed.
+     * Stores a message in the history of each recent-history exchange that it passed. Behind a
+     * delayed exchange, it is stored with its due time, so that a replay cannot deliver it early.
      *
      * @param exchange the exchange that it was published to
      * @param body borrowed
      */
     public void remember(
             RoutingTable table,
-            List<String> exchanges,
+            List<Route.History> histories,
             String exchange,
             String routingKey,
             BasicProperties properties,
             ByteBuf body) {
-        for (String name : exchanges) {
-            Exchange remembering = table.exchange(name);
+        for (Route.History history : histories) {
+            Exchange remembering = table.exchange(history.exchange());
             if (remembering != null) {
                 byte[] copy = ByteBufUtil.getBytes(body);
-                remember(remembering, new Remembered(exchange, routingKey, properties, copy));
+                BasicProperties kept = history.delayed() ? withDueTime(properties) : properties;
+                remember(remembering, new Remembered(exchange, routingKey, kept, copy));
             }
         }
+    }
+
+    private BasicProperties withDueTime(BasicProperties properties) {
+        long millis = Delay.millis(properties);
+        return millis == 0
+                ? properties
+                : Delay.over(properties, millis)
+                        .withLogHeaders(
+                                Delay.due(properties.logHeaders(), clock.wallMillis() + millis));
     }
 
     /** Stores a message in the exchange's history, unless its no-store header is set. */

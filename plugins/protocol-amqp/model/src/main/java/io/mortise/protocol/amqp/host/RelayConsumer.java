@@ -164,6 +164,18 @@ final class RelayConsumer implements QueueListener {
                         ? host.route(exchange, key, keys.more(), properties)
                         : host.table()
                                 .routeAvoidingAmqTopic(exchange, key, keys.more(), properties);
+        if (!route.remembering().isEmpty()) {
+            // Access rules trust the death history only if the message has the keys of a letter.
+            BasicProperties kept = mapping.propertiesForCopy(message);
+            host.histories()
+                    .remember(
+                            host.table(),
+                            route.remembering(),
+                            exchange,
+                            key,
+                            keys.died() ? kept.withLogHeaders(keys.addTo(kept.logHeaders())) : kept,
+                            message.payload());
+        }
         Map<String, Long> queues = new LinkedHashMap<>();
         for (String queue : route.queues()) {
             if (!host.reads(queue, route)

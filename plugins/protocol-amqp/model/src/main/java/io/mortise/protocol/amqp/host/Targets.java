@@ -65,7 +65,7 @@ public record Targets(
         boolean chosen,
         List<Address> delayed,
         boolean deferred,
-        List<String> remembering,
+        List<Route.History> remembering,
         Set<String> queues,
         List<DeclaredQueue> bounded,
         List<String> mortal,
@@ -162,6 +162,14 @@ public record Targets(
     /** Returns true if the message was routed to a queue, even a full one. */
     public boolean routed() {
         return !queues.isEmpty() || !refusing.isEmpty();
+    }
+
+    /**
+     * Returns the exchanges that keep the message when it is published. The relay adds a deferred
+     * message to the histories when it is due.
+     */
+    public List<Route.History> histories() {
+        return deferred ? List.of() : remembering;
     }
 
     /** Returns the topics to which the message is appended. */

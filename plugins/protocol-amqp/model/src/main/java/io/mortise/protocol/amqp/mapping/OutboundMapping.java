@@ -166,7 +166,7 @@ public final class OutboundMapping {
      * Returns the properties of the loaded message, with the log headers that a copy of it must
      * keep.
      */
-    BasicProperties propertiesForCopy(StoredMessage message) {
+    public BasicProperties propertiesForCopy(StoredMessage message) {
         BasicProperties read = BasicProperties.read(properties.duplicate());
         if (message.reserved(HeaderNames.AMQP_SECTIONS.charAt(2)) == null) {
             return read;

@@ -25,7 +25,7 @@ public record Route(
         Set<String> byPattern,
         List<Shared> behind,
         Set<String> delayed,
-        List<String> remembering,
+        List<History> remembering,
         boolean viaAmqTopic) {
     /** The route of a message that reaches no queue. */
     public static final Route NOWHERE =
@@ -33,6 +33,13 @@ public record Route(
 
     /** An exchange, and all queues that one append to its address reaches. */
     public record Shared(Exchange exchange, Set<String> queues) {}
+
+    /**
+     * An exchange that keeps the message.
+     *
+     * @param delayed whether the message reaches it through a delayed exchange
+     */
+    public record History(String exchange, boolean delayed) {}
 
     /** Returns a copy of this route that does not reach a queue. */
     public Route without(String queue) {

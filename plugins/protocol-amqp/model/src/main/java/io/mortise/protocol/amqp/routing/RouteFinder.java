@@ -26,7 +26,7 @@ final class RouteFinder {
     private final Set<String> byPattern = new HashSet<>(0);
     private final List<Route.Shared> behind = new ArrayList<>(0);
     private final Set<String> delayed = new HashSet<>(0);
-    private final List<String> remembering = new ArrayList<>(0);
+    private final List<Route.History> remembering = new ArrayList<>(0);
     private final Set<String> seen = new HashSet<>();
     private final Deque<String> next = new ArrayDeque<>();
 
@@ -95,7 +95,7 @@ final class RouteFinder {
         Exchange exchange = node.exchange;
         boolean delays = isLate || exchange.type() == ExchangeType.DELAYED_MESSAGE;
         if (exchange.type() == ExchangeType.RECENT_HISTORY) {
-            remembering.add(exchange.name());
+            remembering.add(new Route.History(exchange.name(), delays));
         }
         List<Binding> matched = new ArrayList<>();
         node.matching.match(routingKey, properties, matched::add);

@@ -130,7 +130,7 @@ class ExchangeTypesTest {
     void anExchangeThatRemembersIsNamed() {
         declare(ExchangeType.RECENT_HISTORY, Map.of("x-recent-history-length", 3));
         assertThat(table.route("x", "k", List.of(), BasicProperties.NONE).remembering())
-                .containsExactly("x");
+                .containsExactly(new Route.History("x", false));
         bind("a", "1");
         bind("b", "2");
         assertThat(to("k")).containsExactlyInAnyOrder("a", "b");

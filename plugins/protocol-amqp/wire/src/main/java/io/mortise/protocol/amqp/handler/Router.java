@@ -193,10 +193,10 @@ public final class Router {
                     .quorumPriority(properties.number(Property.PRIORITY, 0), exchange);
         }
         targets.exchangeCounts().count(targets.queues().size());
-        if (!targets.remembering().isEmpty()) {
+        if (!targets.histories().isEmpty()) {
             VirtualHost host = host(client);
             host.histories()
-                    .remember(host.table(), targets.remembering(), exchange, key, properties, body);
+                    .remember(host.table(), targets.histories(), exchange, key, properties, body);
         }
     }
 

@@ -172,16 +172,125 @@ class RelayedBindingsTest {
         publish("dev0/temp", LARGE);
         publish("dev0/temp", "end");
 
-        Await.until("the held message", () -> metric("held_messages") == 1);
+        Await.until("the held messages", () -> metric("held_messages") == 2);
         assertThat(metric("refusals_total")).isPositive();
         channel.exchangeUnbind("amq.fanout", "amq.topic", "#");
         stop();
         start();
         limitSize("amq.queue.log", null);
         BlockingQueue<Delivery> log = consume("log", Map.of("x-stream-offset", "first"));
-        assertThat(List.of(body(next(log)), body(next(log)))).containsExactly("end", LARGE);
+        assertThat(List.of(body(next(log)), body(next(log)))).containsExactly(LARGE, "end");
         assertThat(channel.messageCount("other")).isEqualTo(2);
         Await.until("no held message", () -> metric("held_messages") == 0);
+    }
+
+    @Test
+    void laterMessagesWaitBehindARefusedCopyOnlyInItsStream() throws Exception {
+        channel.exchangeBind("amq.fanout", "amq.topic", "#");
+        declare("other", "amq.fanout", "");
+        for (String stream : List.of("a", "b", "deleted")) {
+            channel.queueDeclare(stream, true, false, false, Map.of("x-queue-type", "stream"));
+            channel.queueBind(stream, "amq.fanout", "");
+            limitSize("amq.queue." + stream, "100");
+        }
+        var _ =
+                device.toAsync()
+                        .publishWith()
+                        .topic("dev0/temp")
+                        .payload(LARGE.getBytes(UTF_8))
+                        .qos(MqttQos.AT_LEAST_ONCE)
+                        .send();
+        burst(0, 3_000);
+        publish("dev0/temp", "end");
+        List<String> expected = new ArrayList<>(numbers(3_000));
+        expected.addFirst(LARGE);
+
+        assertThat(bodiesUntilEnd(consume("other", Map.of()))).isEqualTo(expected);
+        declare("late", "amq.fanout", "");
+        channel.queueDelete("deleted");
+        for (String stream : List.of("a", "b")) {
+            limitSize("amq.queue." + stream, null);
+            assertThat(bodiesUntilEnd(consume(stream, Map.of("x-stream-offset", "first"))))
+                    .isEqualTo(expected);
+        }
+        Await.until("no held message", () -> metric("held_messages") == 0);
+        assertThat(channel.messageCount("other")).isZero();
+        assertThat(channel.messageCount("late")).isZero();
+    }
+
+    @Test
+    void allMessagesWaitInOrderWhenNoMoreCanBeHeld() throws Exception {
+        channel.exchangeBind("amq.fanout", "amq.topic", "#");
+        // With these names, the notes of about 600 messages reach the limit.
+        for (int i = 0; i < 20; i++) {
+            declare("q".repeat(250) + i, "amq.fanout", "");
+        }
+        limitSize("amq.default", "100");
+        publish("dev0/temp", LARGE);
+        burst(0, 800);
+        publish("dev0/temp", "end");
+        Await.until("the limit", () -> metric("held_messages") > 500);
+        assertThat(metric("backlog_messages")).isGreaterThan(100);
+
+        limitSize("amq.default", null);
+
+        List<String> expected = new ArrayList<>(numbers(800));
+        expected.addFirst(LARGE);
+        for (int i : List.of(0, 19)) {
+            assertThat(bodiesUntilEnd(consume("q".repeat(250) + i, Map.of()))).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void aFullQueueKeepsTheMessagesThatOtherProtocolsHaveAcknowledged() throws Exception {
+        Map<String, Object> limit = Map.of("x-max-length", 5, "x-overflow", "reject-publish");
+        channel.queueDeclare("direct", true, false, false, limit);
+        channel.queueDeclare("copied", true, false, false, limit);
+        channel.queueBind("direct", "amq.topic", "#");
+        channel.queueBind("copied", "amq.fanout", "");
+        channel.exchangeBind("amq.fanout", "amq.topic", "#");
+        burst(0, 20);
+        publish("dev0/temp", "end");
+        declare("late", "amq.fanout", "other"); // A new binding waits for the copies.
+
+        channel.confirmSelect();
+        channel.basicPublish("amq.fanout", "", null, "refused".getBytes(UTF_8));
+
+        assertThat(channel.waitForConfirms()).isFalse();
+        assertThat(bodiesUntilEnd(consume("direct", Map.of()))).isEqualTo(numbers(20));
+        assertThat(bodiesUntilEnd(consume("copied", Map.of()))).isEqualTo(numbers(20));
+    }
+
+    @Test
+    void aChangeOfBindingsIsRefusedIfEarlierMessagesMakeNoProgress() throws Exception {
+        channel.exchangeBind("amq.fanout", "amq.topic", "#");
+        // The names exceed the note of a held message, so a refusal makes all messages wait.
+        for (int i = 0; i < 40; i++) {
+            declare("q".repeat(250) + i, "amq.fanout", "");
+        }
+        channel.queueDeclare("late", true, false, false, null);
+        limitSize("amq.default", "100");
+        publish("dev0/temp", LARGE);
+
+        Connection other = broker.connect();
+        try {
+            assertThatThrownBy(() -> other.createChannel().queueBind("late", "amq.fanout", ""))
+                    .rootCause()
+                    .hasMessageContainingAll("reply-code=506", "have waited 30 s");
+        } finally {
+            other.abort();
+        }
+
+        limitSize("amq.default", null);
+        publish("dev0/temp", "end");
+        assertThat(bodiesUntilEnd(consume("q".repeat(250) + 0, Map.of()))).containsExactly(LARGE);
+        assertThat(channel.messageCount("late")).isZero();
+        stop();
+        start();
+        channel.confirmSelect();
+        channel.basicPublish("amq.fanout", "", null, "unbound".getBytes(UTF_8));
+        channel.waitForConfirmsOrDie();
+        assertThat(channel.messageCount("late")).isZero();
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.netty.buffer.Unpooled;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The copies that a relayed message needs. A held message has the remaining ones as its note, so
@@ -20,6 +22,25 @@ import java.util.Map;
  */
 record CopyPlan(Map<String, Long> dueMillisByQueue) {
     static final CopyPlan NONE = new CopyPlan(Map.of());
+
+    boolean isEmpty() {
+        return dueMillisByQueue.isEmpty();
+    }
+
+    Set<String> queues() {
+        return dueMillisByQueue.keySet();
+    }
+
+    long dueMillis(String queue) {
+        return dueMillisByQueue.getOrDefault(queue, 0L);
+    }
+
+    /** Returns the copies for the queues whose name passes a test. */
+    CopyPlan filter(Predicate<String> test) {
+        Map<String, Long> kept = new LinkedHashMap<>();
+        queues().stream().filter(test).forEach(queue -> kept.put(queue, dueMillis(queue)));
+        return new CopyPlan(kept);
+    }
 
     /** Returns the stored form, which is a field table. */
     byte[] toNote() {

@@ -185,8 +185,8 @@ public final class DeliveryWarnings {
     void copyRefused(String queue, String reason) {
         String message =
                 "Queue '{}' in vhost '{}' cannot accept a message: {}. The message is held and"
-                        + " retried, and later ones may pass it. Change the settings of the queue's"
-                        + " topic";
+                    + " retried, and later ones wait behind it. Change the settings of the queue's"
+                    + " topic";
         if (isFirst(message, queue)) {
             LOG.warn(message, printable(queue), host, printable(reason));
         }

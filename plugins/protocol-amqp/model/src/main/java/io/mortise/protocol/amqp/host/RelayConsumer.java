@@ -3,19 +3,17 @@
 
 package io.mortise.protocol.amqp.host;
 
-import io.mortise.protocol.amqp.codec.BasicProperties;
-import io.mortise.protocol.amqp.mapping.Deaths;
-import io.mortise.protocol.amqp.mapping.DeferredRouting;
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Delay;
-import io.mortise.protocol.amqp.mapping.OutboundMapping;
 import io.mortise.protocol.amqp.mapping.RelayedCopy;
-import io.mortise.protocol.amqp.mapping.RoutingKeys;
-import io.mortise.protocol.amqp.routing.Exchange;
-import io.mortise.protocol.amqp.routing.Route;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;
@@ -23,55 +21,92 @@ import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
 import io.mortise.spi.record.Header;
-import io.mortise.spi.record.HeaderNames;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Routes the messages of the {@link RelayQueue} through their exchange, and copies each to the
- * queues and streams that do not read it themselves. A message is acknowledged when all its copies
- * are durable, so a crash can repeat it but not lose it.
+ * Copies the messages of the {@link RelayQueue} to the queues and streams that do not read them
+ * themselves. A message is acknowledged when all its copies are durable, so a crash can repeat it
+ * but not lose it. Confined to the lane of the publisher.
  *
  * <p>If the broker is unavailable, all messages wait and keep their order. If only the settings of
- * a target's topic refuse a copy, its message is <em>held</em>: it returns to the queue with a note
- * of the missing copies, and later messages pass it. If the queue has no room for the note, all
- * messages wait. Confined to the lane of the publisher.
+ * a target's topic refuse a copy, that target is <em>blocked</em>, and the others continue. The
+ * message is <em>held</em>: it stays unacknowledged, with a note of its missing copies. So does
+ * each later message for that target. Only the first copy for a blocked target stays in memory, and
+ * is retried. When it succeeds, a new consumer replaces this one. The queue then delivers the held
+ * messages again in their order, before all others, as it does after a restart.
+ *
+ * <p>A refusal arrives only after later copies have been appended. To keep those from passing, no
+ * message is accepted while a copy that its topic {@linkplain #mayRefuse may refuse} is unanswered.
  */
 final class RelayConsumer implements QueueListener {
     private static final int PREFETCH = 2_048;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MAX_HOLD_SECONDS = 60;
+    private static final long MAX_PROBE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** The limit of {@link QueueConsumer#setNote} for one note. */
+    private static final int MAX_NOTE_BYTES = 8 << 10;
+
+    /** Less than the queue's limit for all notes, so that there is room to replace one. */
+    private static final long MAX_TOTAL_NOTE_BYTES = 3 << 20;
+
+    /** The bytes that the queue counts for a note, in addition to its content. */
+    private static final int NOTE_OVERHEAD_BYTES = 80;
+
+    /** The limit for the payloads that stay in memory for blocked targets. */
+    private static final long MAX_PROBE_BYTES = 32 << 20;
 
     private final VirtualHost host;
     private final InternalPublisher publisher;
     private final ProtocolContext context;
     private final Events events;
     private final QueueConsumer consumer;
-    private final OutboundMapping mapping = new OutboundMapping();
+    private final RelayRouter router;
 
     /** The copies that were refused for now, and wait for their next attempt. */
     private final List<Copy> refused = new ArrayList<>();
 
+    /** The first missing copy of each blocked target. */
+    private final Map<String, Copy> blocked = new HashMap<>();
+
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private long accepted;
-    private int appending;
-    private boolean paused;
-    private boolean closing;
 
-    /**
-     * True from a refusal until all refused copies are durable. Later messages must not overtake
-     * them.
-     */
-    private boolean repeating;
+    /** The number of unanswered appends and scheduled settlements. */
+    private int pending;
+
+    private int heldCount;
+
+    /** The bytes of the notes that exist, or that accepted messages may need. */
+    private long noteBytes;
+
+    private long probeDelayNanos = RETRY_NANOS;
+    private boolean probeScheduled;
+    private boolean retryScheduled;
+    private boolean paused;
+    private State state = State.RUNNING;
+
+    /** True while no message is accepted, because it could pass a copy that is not yet durable. */
+    private boolean awaitsCopies;
+
+    private enum State {
+        RUNNING,
+        /** A blocked target has accepted its first copy. Accepted messages are being finished. */
+        UNBLOCKED,
+        CLOSING
+    }
 
     /** Callbacks for the owner of the consumer, invoked on the lane. */
     interface Events {
@@ -81,6 +116,9 @@ final class RelayConsumer implements QueueListener {
         /** Called for each refused attempt to append a copy. */
         void refused();
 
+        /** Called when the consumer has closed so that a new one gets its held messages. */
+        void unblocked(RelayConsumer consumer);
+
         /** Called if the broker closes the consumer. */
         void ended(RelayConsumer consumer, Throwable reason);
     }
@@ -89,24 +127,30 @@ final class RelayConsumer implements QueueListener {
     private static final class Original {
         private final long tag;
         private final long sequence;
-        private final int returns;
-        private final boolean wasHeld;
+        private final int reservedNoteBytes;
 
-        /** The copies that cannot succeed until an operator changes their topic. */
-        private final List<Copy> unacceptable = new ArrayList<>(0);
+        /** The note that the queue has, or null. */
+        private @Nullable CopyPlan noted;
+
+        /** The copies that wait for a blocked target, until the message is held. */
+        private final List<Copy> waiting = new ArrayList<>(0);
 
         private int openCopies;
 
-        Original(QueueDelivery delivery, long sequence) {
-            this.tag = delivery.tag();
+        Original(long tag, long sequence, int reservedNoteBytes, @Nullable CopyPlan noted) {
+            this.tag = tag;
             this.sequence = sequence;
-            this.returns = delivery.returns();
-            this.wasHeld = delivery.note() != null;
+            this.reservedNoteBytes = reservedNoteBytes;
+            this.noted = noted;
         }
     }
 
     /** A copy for one queue. It owns one reference to the payload, for a further attempt. */
-    private record Copy(Original original, String queue, long dueMillis, Message message) {}
+    private record Copy(Original original, String queue, long dueMillis, Message message) {
+        void release() {
+            message.payload().release();
+        }
+    }
 
     /** Starts consuming. */
     RelayConsumer(
@@ -119,125 +163,106 @@ final class RelayConsumer implements QueueListener {
         this.publisher = publisher;
         this.context = context;
         this.events = events;
+        this.router = new RelayRouter(host, context.clock());
         this.consumer = queue.consume(new ConsumerSpec(publisher.lane(), PREFETCH, 0, true), this);
+    }
+
+    /** Returns the number of held messages, which the queue counts as in flight. */
+    int heldCount() {
+        return heldCount;
     }
 
     @Override
     public boolean deliver(QueueDelivery delivery) {
-        if (closing || repeating || !publisher.takes()) {
-            paused = true;
-            return false;
-        }
-        var original = new Original(delivery, ++accepted);
+        paused = !accepts() || !accept(delivery);
+        return !paused;
+    }
+
+    private boolean accepts() {
+        return state == State.RUNNING && !awaitsCopies && publisher.takes();
+    }
+
+    /** Returns false if the message would have to be held, and there is no room for that. */
+    private boolean accept(QueueDelivery delivery) {
         StoredMessage message = delivery.stored();
         byte[] note = delivery.note();
-        List<Copy> copies =
-                copies(original, message, note == null ? route(message) : CopyPlan.fromNote(note));
-        original.openCopies = copies.size();
-        copies.forEach(this::append);
-        if (copies.isEmpty()) {
+        CopyPlan noted = note == null ? null : CopyPlan.fromNote(note);
+        RelayRouter.Result route =
+                noted == null ? router.route(message) : new RelayRouter.Result(noted);
+        CopyPlan plan = noted == null ? route.plan() : noted.filter(it -> host.queue(it) != null);
+        List<Header> headers = plan.isEmpty() ? List.of() : RelayedCopy.headers(message);
+        CopyPlan atRisk =
+                plan.filter(
+                        it -> blocked.containsKey(it) || mayRefuse(it, message.payload(), headers));
+        int needed = atRisk.isEmpty() ? 0 : atRisk.toNote().length;
+        if (noted == null
+                && atRisk.queues().stream().anyMatch(blocked::containsKey)
+                && !hasRoom(needed)) {
+            return false;
+        }
+        route.addToHistories().run();
+        var original =
+                new Original(
+                        delivery.tag(),
+                        ++accepted,
+                        needed == 0 ? 0 : needed + NOTE_OVERHEAD_BYTES,
+                        noted);
+        noteBytes += original.reservedNoteBytes;
+        for (String queue : plan.queues()) {
+            Copy copy = copy(original, queue, plan.dueMillis(queue), message, headers);
+            if (blocked.containsKey(queue)) {
+                original.waiting.add(copy);
+            } else {
+                awaitsCopies |= atRisk.queues().contains(queue);
+                original.openCopies++;
+                append(copy, refusal -> appended(copy, refusal));
+            }
+        }
+        if (original.openCopies == 0) {
             // The consumer knows the tag only after this call has returned.
-            publisher.lane().execute(() -> settle(original));
+            pending++;
+            publisher
+                    .lane()
+                    .execute(
+                            () -> {
+                                settle(original);
+                                completed();
+                            });
         }
         return true;
     }
 
-    /** Routes a borrowed message, unless AMQP has done so when it was published. */
-    private CopyPlan route(StoredMessage message) {
-        DeferredRouting deferred = DeferredRouting.of(message);
-        if (deferred != null) {
-            return routeDue(message, deferred);
-        }
-        return message.reserved(HeaderNames.AMQP.charAt(2)) == null
-                ? routeForeign(message)
-                : CopyPlan.NONE;
+    private boolean hasRoom(int bytes) {
+        return bytes <= MAX_NOTE_BYTES && noteBytes + bytes <= MAX_TOTAL_NOTE_BYTES;
     }
 
-    private CopyPlan routeDue(StoredMessage message, DeferredRouting deferred) {
-        mapping.load(message);
-        String exchange = mapping.exchange();
-        String key = mapping.routingKey();
-        RoutingKeys keys = mapping.keys(message);
-        BasicProperties properties = BasicProperties.read(mapping.properties().duplicate());
-        Route route =
-                deferred.mayPassAmqTopic()
-                        ? host.route(exchange, key, keys.more(), properties)
-                        : host.table()
-                                .routeAvoidingAmqTopic(exchange, key, keys.more(), properties);
-        if (!route.remembering().isEmpty()) {
-            // Access rules trust the death history only if the message has the keys of a letter.
-            BasicProperties kept = mapping.propertiesForCopy(message);
-            host.histories()
-                    .remember(
-                            host.table(),
-                            route.remembering(),
-                            exchange,
-                            key,
-                            keys.died() ? kept.withLogHeaders(keys.addTo(kept.logHeaders())) : kept,
-                            message.payload());
-        }
-        Map<String, Long> queues = new LinkedHashMap<>();
-        for (String queue : route.queues()) {
-            if (!host.reads(queue, route)
-                    && !deferred.refusedBy().contains(queue)
-                    && !(keys.died() && Deaths.isCycle(properties.headers(), queue))) {
-                queues.put(queue, 0L);
-            }
-        }
-        return new CopyPlan(queues);
+    /** Returns false if the current settings of a queue's topic allow a borrowed payload. */
+    private boolean mayRefuse(String queue, ByteBuf payload, List<Header> headers) {
+        String name = Addresses.topicOfShared(host.addressOf(queue).toString());
+        Topic topic = context.broker().topics().find(host.tenant(), name);
+        return topic == null
+                || payload.readableBytes() > Integer.parseInt(topic.config("max.message.bytes"))
+                || topic.checkValue(payload.duplicate(), headers) != null;
     }
 
-    private CopyPlan routeForeign(StoredMessage message) {
-        mapping.load(message);
-        if (!mapping.exchange().equals(Exchange.AMQ_TOPIC)) {
-            return CopyPlan.NONE; // It was written to the topic of a delayed exchange.
-        }
-        String key = mapping.routingKey();
-        BasicProperties properties = BasicProperties.read(mapping.properties().duplicate());
-        Route route = host.route(Exchange.AMQ_TOPIC, key, List.of(), properties);
-        host.histories()
-                .remember(
-                        host.table(),
-                        route.remembering(),
-                        Exchange.AMQ_TOPIC,
-                        key,
-                        properties,
-                        message.payload());
-        Map<String, Long> queues = new LinkedHashMap<>();
-        for (String queue : route.queues()) {
-            if (!host.reads(queue, route)) {
-                long delayMillis = route.delayed().contains(queue) ? Delay.millis(properties) : 0;
-                queues.put(queue, delayMillis > 0 ? context.clock().wallMillis() + delayMillis : 0);
-            }
-        }
-        return new CopyPlan(queues);
+    private Copy copy(
+            Original original,
+            String queue,
+            long dueMillis,
+            StoredMessage message,
+            List<Header> headers) {
+        var copy =
+                new Message(
+                        host.addressOf(queue),
+                        message.payload().retainedDuplicate(),
+                        dueMillis > 0 ? Delay.due(headers, dueMillis) : headers,
+                        (byte) 1,
+                        false,
+                        message.remainingExpirySeconds());
+        return new Copy(original, queue, dueMillis, copy);
     }
 
-    private List<Copy> copies(Original original, StoredMessage message, CopyPlan plan) {
-        if (plan.dueMillisByQueue().isEmpty()) {
-            return List.of();
-        }
-        List<Header> headers = RelayedCopy.headers(message);
-        List<Copy> copies = new ArrayList<>();
-        for (Map.Entry<String, Long> entry : plan.dueMillisByQueue().entrySet()) {
-            String queue = entry.getKey();
-            long dueMillis = entry.getValue();
-            if (!original.wasHeld || host.queue(queue) != null) {
-                var copy =
-                        new Message(
-                                host.addressOf(queue),
-                                message.payload().retainedDuplicate(),
-                                dueMillis > 0 ? Delay.due(headers, dueMillis) : headers,
-                                (byte) 1,
-                                false,
-                                message.remainingExpirySeconds());
-                copies.add(new Copy(original, queue, dueMillis, copy));
-            }
-        }
-        return copies;
-    }
-
-    private void append(Copy copy) {
+    private void append(Copy copy, PublishCallback outcome) {
         Message it = copy.message();
         var attempt =
                 new Message(
@@ -247,31 +272,47 @@ final class RelayConsumer implements QueueListener {
                         it.qos(),
                         it.retained(),
                         it.expirySeconds());
-        appending++;
-        publisher.publisher().publishAuthorized(attempt, refusal -> appended(copy, refusal));
+        pending++;
+        publisher
+                .publisher()
+                .publishAuthorized(
+                        attempt,
+                        refusal -> {
+                            outcome.completed(refusal);
+                            completed();
+                        });
     }
 
     private void appended(Copy copy, @Nullable Refusal refusal) {
-        appending--;
         if (refusal == null || host.queue(copy.queue()) == null) {
-            copy.message().payload().release();
+            copy.release();
             finish(copy.original());
-        } else if (refusal.reason().remedy() == Remedy.FIX_REQUEST) {
-            events.refused();
+            return;
+        }
+        events.refused();
+        awaitsCopies = true;
+        if (refusal.reason().remedy() == Remedy.FIX_REQUEST) {
             host.warnings().copyRefused(copy.queue(), refusal.message());
-            copy.original().unacceptable.add(copy);
+            copy.original().waiting.add(copy);
             finish(copy.original());
         } else {
-            events.refused();
             refused.add(copy);
-            repeating = true;
         }
-        if (appending == 0 && closing) {
+    }
+
+    /** Ends a pending operation, and takes the next step after the last one. */
+    private void completed() {
+        if (--pending > 0) {
+            return;
+        }
+        if (state == State.CLOSING) {
             stop();
-        } else if (appending == 0 && !refused.isEmpty()) {
-            later(this::repeatRefused, RETRY_NANOS);
-        } else if (appending == 0) {
-            repeating = false;
+        } else if (!refused.isEmpty()) {
+            scheduleRetry();
+        } else if (state == State.UNBLOCKED) {
+            close().thenRunAsync(() -> events.unblocked(this), publisher.lane());
+        } else {
+            awaitsCopies = false;
             resume();
         }
     }
@@ -283,45 +324,133 @@ final class RelayConsumer implements QueueListener {
     }
 
     private void settle(Original original) {
-        if (original.unacceptable.isEmpty()) {
+        boolean wasHeld = original.noted != null;
+        if (original.waiting.isEmpty()) {
             consumer.acknowledge(original.tag);
+            noteBytes -= original.reservedNoteBytes;
         } else if (!hold(original)) {
-            original.openCopies = original.unacceptable.size();
-            refused.addAll(original.unacceptable);
-            original.unacceptable.clear();
-            repeating = true;
+            original.openCopies = original.waiting.size();
+            refused.addAll(original.waiting);
+            original.waiting.clear();
+            awaitsCopies = true;
             return;
         }
-        if (!original.wasHeld) {
+        if (!wasHeld) {
             events.routed();
         }
     }
 
-    /** Holds a message for longer each time. Returns false if there is no room for its note. */
+    /** Holds a message and blocks the targets that lack it. Returns false if there is no room. */
     private boolean hold(Original original) {
         Map<String, Long> missing = new LinkedHashMap<>();
-        original.unacceptable.forEach(it -> missing.put(it.queue(), it.dueMillis()));
-        if (!consumer.setNote(original.tag, new CopyPlan(missing).toNote())) {
+        original.waiting.forEach(it -> missing.put(it.queue(), it.dueMillis()));
+        var plan = new CopyPlan(missing);
+        if (!blocked.keySet().containsAll(plan.queues()) && probeBytes() > MAX_PROBE_BYTES) {
             return false;
         }
-        original.unacceptable.forEach(it -> it.message().payload().release());
-        long seconds = Math.min(MAX_HOLD_SECONDS, 1L << Math.min(original.returns, Integer.SIZE));
-        consumer.retryAfter(original.tag, TimeUnit.SECONDS.toMillis(seconds), true);
+        if (!plan.equals(original.noted) && !consumer.setNote(original.tag, plan.toNote())) {
+            return false;
+        }
+        original.noted = plan;
+        original.waiting.forEach(it -> blocked.merge(it.queue(), it, RelayConsumer::keepEarlier));
+        original.waiting.clear();
+        consumer.prefetch(PREFETCH + ++heldCount);
+        scheduleProbe();
         return true;
     }
 
+    private static Copy keepEarlier(Copy a, Copy b) {
+        boolean isFirst = a.original().sequence < b.original().sequence;
+        (isFirst ? b : a).release();
+        return isFirst ? a : b;
+    }
+
+    /** Returns the size of the payloads in {@link #blocked}. The copies of a message share one. */
+    private long probeBytes() {
+        Map<Original, Integer> sizes = new HashMap<>();
+        blocked.values()
+                .forEach(it -> sizes.put(it.original(), it.message().payload().readableBytes()));
+        return sizes.values().stream().mapToLong(it -> it).sum();
+    }
+
+    private void scheduleProbe() {
+        if (!probeScheduled) {
+            probeScheduled = true;
+            later(this::probe, probeDelayNanos);
+            probeDelayNanos = Math.min(MAX_PROBE_NANOS, 2 * probeDelayNanos);
+        }
+    }
+
+    /** Retries the first copy of each blocked target. The next round follows the last answer. */
+    private void probe() {
+        if (state != State.RUNNING) {
+            return;
+        }
+        List<Copy> copies = List.copyOf(blocked.values());
+        var open = new AtomicInteger(copies.size());
+        pending++;
+        for (Copy copy : copies) {
+            PublishCallback outcome =
+                    refusal -> {
+                        probed(copy, refusal);
+                        if (open.decrementAndGet() == 0) {
+                            probeScheduled = false;
+                            scheduleProbe();
+                        }
+                    };
+            if (host.queue(copy.queue()) == null) {
+                outcome.completed(null);
+            } else {
+                append(copy, outcome);
+            }
+        }
+        completed();
+    }
+
+    private void probed(Copy copy, @Nullable Refusal refusal) {
+        if (refusal != null) {
+            events.refused();
+            return;
+        }
+        Original original = copy.original();
+        CopyPlan rest = requireNonNull(original.noted).filter(it -> !it.equals(copy.queue()));
+        original.noted = rest;
+        if (rest.isEmpty()) {
+            consumer.acknowledge(original.tag);
+            heldCount--;
+        } else {
+            var _ =
+                    consumer.setNote(
+                            original.tag, rest.toNote()); // Failure can only repeat the copy.
+        }
+        if (state == State.RUNNING) {
+            state = State.UNBLOCKED;
+        }
+    }
+
+    private void scheduleRetry() {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            later(this::repeatRefused, RETRY_NANOS);
+        }
+    }
+
     private void repeatRefused() {
+        retryScheduled = false;
+        if (state == State.CLOSING) {
+            return;
+        }
         List<Copy> copies =
                 refused.stream()
                         .sorted(Comparator.comparingLong(it -> it.original().sequence))
                         .toList();
         refused.clear();
-        copies.forEach(this::append);
+        copies.forEach(copy -> append(copy, refusal -> appended(copy, refusal)));
     }
 
     /** Continues after backpressure or a refusal, unless copies are still waiting. */
     void resume() {
-        if (paused && !closing && !repeating && publisher.takes()) {
+        if (paused && accepts()) {
             paused = false;
             consumer.resume();
         }
@@ -336,24 +465,28 @@ final class RelayConsumer implements QueueListener {
      * fails.
      */
     CompletionStage<Void> close() {
-        closing = true;
-        if (appending == 0) {
+        boolean stops = state != State.CLOSING && pending == 0;
+        state = State.CLOSING;
+        if (stops) {
             stop();
         }
         return stopped;
     }
 
-    /** The originals of refused copies stay in the queue. */
+    /** The originals of refused and held copies stay in the queue. */
     private void stop() {
         for (Copy copy : refused) {
-            copy.message().payload().release();
-            copy.original().unacceptable.forEach(it -> it.message().payload().release());
-            copy.original().unacceptable.clear();
+            copy.release();
+            copy.original().waiting.forEach(Copy::release);
+            copy.original().waiting.clear();
         }
         refused.clear();
+        blocked.values().forEach(Copy::release);
+        blocked.clear();
         consumer.settled()
                 .whenComplete(
                         (_, _) -> {
+                            heldCount = 0;
                             consumer.close();
                             stopped.complete(null);
                         });

@@ -32,6 +32,7 @@ final class RelayDrain {
 
     private final Queue queue;
     private final LongSupplier routedCount;
+    private final LongSupplier heldCount;
     private final ProtocolContext context;
     private final Executor lane;
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
@@ -43,10 +44,17 @@ final class RelayDrain {
      * Creates a wait.
      *
      * @param routedCount supplies the number of messages that the relay has routed and settled
+     * @param heldCount supplies the number of held messages among those in flight
      */
-    RelayDrain(Queue queue, LongSupplier routedCount, ProtocolContext context, Executor lane) {
+    RelayDrain(
+            Queue queue,
+            LongSupplier routedCount,
+            LongSupplier heldCount,
+            ProtocolContext context,
+            Executor lane) {
         this.queue = queue;
         this.routedCount = routedCount;
+        this.heldCount = heldCount;
         this.context = context;
         this.lane = lane;
     }
@@ -75,7 +83,8 @@ final class RelayDrain {
 
     private void check(QueueCounts counts) {
         long routed = routedCount.getAsLong();
-        targetCount = Math.min(targetCount, routed + counts.ready() + counts.inFlight());
+        long unrouted = counts.ready() + counts.inFlight() - heldCount.getAsLong();
+        targetCount = Math.min(targetCount, routed + unrouted);
         long remaining = targetCount - routed;
         long now = context.clock().nanoTime();
         if (remaining < minRemaining) {

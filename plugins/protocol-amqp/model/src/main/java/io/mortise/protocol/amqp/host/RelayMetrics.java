@@ -14,9 +14,11 @@ import java.util.function.ToLongFunction;
 
 /** The metrics of the {@linkplain RelayQueue relays} of all virtual hosts. Thread-safe. */
 final class RelayMetrics implements Registration {
-    private final Map<RelayQueue, QueueCounts> samples = new ConcurrentHashMap<>();
+    private final Map<RelayQueue, Sample> samples = new ConcurrentHashMap<>();
     private final Metrics.Counter refusals;
     private final List<Registration> gauges;
+
+    private record Sample(long backlog, long held) {}
 
     RelayMetrics(Metrics metrics) {
         this.refusals =
@@ -28,14 +30,14 @@ final class RelayMetrics implements Registration {
                         metrics.gauge(
                                 "mortise_amqp_relay_backlog_messages",
                                 "Acknowledged messages that the relay has not yet routed",
-                                () -> sum(it -> it.ready() + it.inFlight())),
+                                () -> sum(Sample::backlog)),
                         metrics.gauge(
                                 "mortise_amqp_relay_held_messages",
                                 "Relayed messages that wait for a queue or stream to accept them",
-                                () -> sum(QueueCounts::delayed)));
+                                () -> sum(Sample::held)));
     }
 
-    private long sum(ToLongFunction<QueueCounts> count) {
+    private long sum(ToLongFunction<Sample> count) {
         return samples.values().stream().mapToLong(count).sum();
     }
 
@@ -43,8 +45,9 @@ final class RelayMetrics implements Registration {
         refusals.add(1);
     }
 
-    void sampled(RelayQueue relay, QueueCounts counts) {
-        samples.put(relay, counts);
+    void sampled(RelayQueue relay, QueueCounts counts, long held) {
+        samples.put(
+                relay, new Sample(Math.max(0, counts.ready() + counts.inFlight() - held), held));
     }
 
     void forget(RelayQueue relay) {

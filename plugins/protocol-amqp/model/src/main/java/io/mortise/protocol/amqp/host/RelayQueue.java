@@ -181,7 +181,12 @@ final class RelayQueue implements RelayConsumer.Events {
     }
 
     private CompletionStage<Void> drain(Queue queue) {
-        return new RelayDrain(queue, () -> routedCount, context, publisher.lane()).start();
+        return new RelayDrain(queue, () -> routedCount, this::heldCount, context, publisher.lane())
+                .start();
+    }
+
+    private long heldCount() {
+        return consumer == null ? 0 : consumer.heldCount();
     }
 
     /** Called when a binding may have entered or left the routing table. */
@@ -429,7 +434,7 @@ final class RelayQueue implements RelayConsumer.Events {
                         .whenCompleteAsync(
                                 (counts, failure) -> {
                                     if (failure == null) {
-                                        metrics.sampled(this, counts);
+                                        metrics.sampled(this, counts, heldCount());
                                     }
                                     sampleScheduled = false;
                                     scheduleSample();
@@ -445,6 +450,14 @@ final class RelayQueue implements RelayConsumer.Events {
     @Override
     public void refused() {
         metrics.refused();
+    }
+
+    @Override
+    public void unblocked(RelayConsumer closed) {
+        if (closed.equals(consumer)) {
+            consumer = null;
+            enqueue(() -> open().thenApply(_ -> null));
+        }
     }
 
     @Override

@@ -116,18 +116,15 @@ class KameletStartsTest {
                 if (!tested) {
                     broker.command("connector", "install", name, "--from", jars);
                     untested.addAll(types);
-                    assertThat(
-                                    broker.command(
-                                            "connector",
-                                            "describe",
-                                            HOST,
-                                            "--type",
-                                            types.getFirst(),
-                                            "-o",
-                                            "json"))
-                            .containsPattern("\"guarantee\" ?: ?\"NONE\"");
                 }
             }
+            assertThat(
+                            JSON.readTree(broker.command("connector", "types", "-o", "json"))
+                                    .path("connectorPlugins"))
+                    .filteredOn(it -> untested.contains(it.path("type").asText()))
+                    .hasSameSizeAs(untested)
+                    .extracting(it -> it.path("guarantee").asText())
+                    .containsOnly("NONE");
             return untested;
         }
 

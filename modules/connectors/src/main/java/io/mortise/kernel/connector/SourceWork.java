@@ -45,6 +45,7 @@ final class SourceWork implements TaskThread.Work {
     private final TaskThread thread;
     private final TaskCounts counts;
     private final RejectedRecords rejected;
+    private final UncommittedRejections uncommitted = new UncommittedRejections();
     private final GapPolicy gaps;
     private final boolean tolerant;
     private final SourceTopics topics;
@@ -62,6 +63,9 @@ final class SourceWork implements TaskThread.Work {
      */
     private record Placed(
             SourceRecord record, @Nullable Partition partition, @Nullable Message retained) {}
+
+    /** A polled record that is rejected. */
+    private record Misfit(SourceRecord record, String why) {}
 
     SourceWork(
             TaskGroup group,
@@ -94,6 +98,7 @@ final class SourceWork implements TaskThread.Work {
 
     @Override
     public void run() throws Exception {
+        uncommitted.restart();
         thread.warn(thread.call(task::warnings));
         thread.call(
                 () -> {
@@ -102,6 +107,7 @@ final class SourceWork implements TaskThread.Work {
                 });
         thread.running();
         while (!thread.stopping()) {
+            uncommitted.beginPoll();
             long before = context.plugin().clock().nanoTime();
             List<SourceRecord> records = thread.poll(task::poll);
             group.checkAuthor();
@@ -125,24 +131,48 @@ final class SourceWork implements TaskThread.Work {
     /** A gap that the task may pass is also shown as one rejected record, without content. */
     private void passGaps() throws Exception {
         for (InputGap gap : thread.call(task::gaps)) {
+            var notice = new SourceRecord(context.connector(), -1, -1, null, null, List.of(), null);
+            RejectedRecord shown = rejected(notice, gap.description());
+            if (uncommitted.isReported(shown)) {
+                continue;
+            }
             try {
                 gaps.pass(gap);
             } catch (InputGapException e) {
                 throw e.refusal();
             }
-            var notice = new SourceRecord(context.connector(), -1, -1, null, null, List.of(), null);
-            rejected.add(Stage.VALUE_CONVERTER, List.of(rejected(notice, gap.description())));
+            rejected.add(Stage.VALUE_CONVERTER, List.of(shown));
+            uncommitted.reported(List.of(shown));
         }
     }
 
     private void rejectSkipped() throws Exception {
-        Map<Stage, List<RejectedRecord>> misfits = new EnumMap<>(Stage.class);
+        Map<Stage, List<Misfit>> misfits = new EnumMap<>(Stage.class);
         for (SourceTask.Skipped skipped : thread.call(task::skipped)) {
             Stage stage = skipped.inTransform() ? Stage.TRANSFORMATION : Stage.VALUE_CONVERTER;
             misfits.computeIfAbsent(stage, first -> new ArrayList<>())
-                    .add(rejected(skipped.record(), skipped.why()));
+                    .add(new Misfit(skipped.record(), skipped.why()));
         }
-        misfits.forEach(rejected::add);
+        misfits.forEach(this::reject);
+    }
+
+    /** Reports rejected records, except those that an earlier attempt has reported. */
+    private void reject(Stage stage, List<Misfit> misfits) {
+        List<RejectedRecord> unreported = new ArrayList<>();
+        List<RejectedRecord> withPosition = new ArrayList<>();
+        for (Misfit misfit : misfits) {
+            RejectedRecord record = rejected(misfit.record(), misfit.why());
+            if (!uncommitted.isReported(record)) {
+                unreported.add(record);
+                if (misfit.record().position() != null) {
+                    withPosition.add(record);
+                }
+            }
+        }
+        if (!unreported.isEmpty()) {
+            rejected.add(stage, unreported);
+            uncommitted.reported(withPosition);
+        }
     }
 
     /** Stores the source positions that advanced without records, and deletes the obsolete ones. */
@@ -155,6 +185,7 @@ final class SourceWork implements TaskThread.Work {
         if (!moved.isEmpty()) {
             var definition = group.definition();
             TaskGroup.await(group.backend().write(definition.name(), context.epoch(), moved));
+            uncommitted.commit();
         }
         return true;
     }
@@ -173,7 +204,7 @@ final class SourceWork implements TaskThread.Work {
     /** Writes polled records. Stops at the first invalid one, unless errors are tolerated. */
     private void carry(List<SourceRecord> records) throws Exception {
         List<Placed> placed = new ArrayList<>(records.size());
-        Map<Stage, List<RejectedRecord>> misfits = new EnumMap<>(Stage.class);
+        Map<Stage, List<Misfit>> misfits = new EnumMap<>(Stage.class);
         boolean transactional = records.stream().anyMatch(it -> it.position() != null);
         store(transactional, () -> place(records, transactional, placed, misfits));
         boolean stop = !misfits.isEmpty() && !tolerant;
@@ -183,13 +214,14 @@ final class SourceWork implements TaskThread.Work {
                 store(
                         transactional,
                         () -> {
-                            rejected.add(misfit.getKey(), misfit.getValue());
+                            reject(misfit.getKey(), misfit.getValue());
                             return true;
                         });
             }
         }
         if (!carried.isEmpty()) {
             AppendedOffsets offsets = store(transactional, () -> write(placed));
+            uncommitted.commit();
             checkRetention(placed);
             int passedOver = misfits.values().stream().mapToInt(List::size).sum();
             counts.written(carried.size() - (stop ? 0 : passedOver));
@@ -200,7 +232,8 @@ final class SourceWork implements TaskThread.Work {
                     });
         }
         if (stop) {
-            RejectedRecord first = misfits.values().iterator().next().getFirst();
+            Misfit misfit = misfits.values().iterator().next().getFirst();
+            RejectedRecord first = rejected(misfit.record(), misfit.why());
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     "a record for topic "
@@ -231,7 +264,7 @@ final class SourceWork implements TaskThread.Work {
             List<SourceRecord> records,
             boolean transactional,
             List<Placed> placed,
-            Map<Stage, List<RejectedRecord>> misfits)
+            Map<Stage, List<Misfit>> misfits)
             throws Exception {
         topics.lookAgain();
         for (SourceRecord record : records.subList(placed.size(), records.size())) {
@@ -243,7 +276,7 @@ final class SourceWork implements TaskThread.Work {
                                 ? conversionFailure.stage()
                                 : Stage.KAFKA_PRODUCE;
                 misfits.computeIfAbsent(stage, first -> new ArrayList<>())
-                        .add(rejected(record, String.valueOf(misfit.getMessage())));
+                        .add(new Misfit(record, String.valueOf(misfit.getMessage())));
                 if (!tolerant) {
                     return false;
                 }

@@ -140,6 +140,29 @@ class SourceRuntimeTest {
     }
 
     @Test
+    void rejectsARecordOnceIfItsPollIsRetried() {
+        system.maker =
+                (row, number) ->
+                        system.record(number == 2 ? "other" : "t", row, number, "" + number);
+        run(1, "t", Map.of("errors.tolerance", "all", "errors.retry.delay.max.ms", "250"));
+        awaitAcknowledged(1);
+        node.limitDisk(0);
+        system.end = 4;
+        node.await("c", State.RETRYING);
+
+        node.limitDisk(Long.MAX_VALUE);
+        Await.until(
+                "all records",
+                () -> {
+                    node.pass(1);
+                    return system.acknowledged.size() == 4;
+                });
+        assertThat(node.texts("t")).containsExactly("0", "1", "3");
+        assertThat(system.starts).hasValueGreaterThan(1);
+        assertThat(node.runtime.status("c").rejected()).isEqualTo(1);
+    }
+
+    @Test
     void dividesItsWorkAmongTasksAndDividesItAnew() {
         system.rows = 2;
         run(20, "t", Map.of("tasks.max", "5"));

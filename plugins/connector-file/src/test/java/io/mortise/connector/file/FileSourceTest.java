@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -153,6 +154,27 @@ final class FileSourceTest extends SourceConnectorTck {
             assertThat(harness.records())
                     .map(it -> new String(it.value(), UTF_8))
                     .containsExactly("1", "23");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"in/*, visible", "in/.*, hidden"})
+    void hiddenFileIsReadOnlyIfThePatternBeginsWithADot(String path, String line) throws Exception {
+        add(".a.log.Xq3f", "hidden\n", UTF_8);
+        add("a.log", "visible\n", UTF_8);
+        try (SourceHarness harness =
+                harness(
+                        "path",
+                        path,
+                        "topic",
+                        "t",
+                        "format",
+                        "text",
+                        "complete",
+                        "true",
+                        "files.settle.ms",
+                        "0")) {
+            assertThat(brought(harness, 1)).containsExactly("t \"" + line + "\"");
         }
     }
 

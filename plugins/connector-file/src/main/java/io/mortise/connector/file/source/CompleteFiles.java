@@ -27,11 +27,17 @@ final class CompleteFiles {
     private final @Nullable Path target;
 
     /**
+     * True if the pattern begins with a dot. Programs such as rsync write to hidden files first.
+     */
+    private final boolean takesHiddenFiles;
+
+    /**
      * Creates the rules of one task.
      *
      * @param target the folder for stored files, or null if they stay
      */
-    CompleteFiles(TaskContext context, @Nullable Path target) {
+    CompleteFiles(TaskContext context, WatchedFiles watched, @Nullable Path target) {
+        this.takesHiddenFiles = isHidden(watched.path());
         // The number of files is limited by the listing, to which the intake is reduced each time.
         this.intake =
                 new FileIntake(context.settings(), context.plugin().clock(), Integer.MAX_VALUE);
@@ -46,12 +52,18 @@ final class CompleteFiles {
         for (Path path : listing) {
             String name = path.getFileName().toString();
             names.add(name);
-            if (!intake.selects(name) || !hasSettled(path)) {
+            if ((isHidden(path) && !takesHiddenFiles)
+                    || !intake.selects(name)
+                    || !hasSettled(path)) {
                 withheld.add(path);
             }
         }
         intake.retain(names);
         return withheld;
+    }
+
+    private static boolean isHidden(Path path) {
+        return String.valueOf(path.getFileName()).startsWith(".");
     }
 
     private boolean hasSettled(Path path) throws IOException {

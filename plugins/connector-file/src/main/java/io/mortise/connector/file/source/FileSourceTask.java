@@ -78,7 +78,9 @@ public final class FileSourceTask implements SourceTask {
      */
     public FileSourceTask(TaskContext context, WatchedFiles watched, @Nullable Path target) {
         this.complete =
-                context.settings().flag("complete") ? new CompleteFiles(context, target) : null;
+                context.settings().flag("complete")
+                        ? new CompleteFiles(context, watched, target)
+                        : null;
         this.context = context;
         this.watched = watched;
         this.rotation = new Rotation(watched, context.settings());

@@ -63,6 +63,26 @@ class NatsQueueGroupsTest {
     }
 
     @Test
+    void aMemberThatReachesItsMaximumLeavesTheRestToOtherSubjects() throws Exception {
+        for (int round = 0; round < 10; round++) {
+            String subject = "limited.round" + round;
+            var received = new ConcurrentLinkedQueue<String>();
+            Connection limited = Nats.connect(options().build());
+            limited.createDispatcher(it -> received.add(new String(it.getData(), UTF_8)))
+                    .subscribe(subject, "workers")
+                    .unsubscribe(subject, 5);
+            limited.flush(JavaService.TIMEOUT);
+            Connection other = join(options(), "limited.*", "workers", received);
+
+            publish(other, subject);
+            drain(other);
+            drain(limited);
+
+            assertThat(received).containsExactlyInAnyOrderElementsOf(BODIES);
+        }
+    }
+
+    @Test
     void theMessagesOfAMemberWithoutEchoGoToTheOthers() throws Exception {
         var own = new ConcurrentLinkedQueue<String>();
         var others = new ConcurrentLinkedQueue<String>();

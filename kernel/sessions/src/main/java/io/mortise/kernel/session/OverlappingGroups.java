@@ -15,18 +15,27 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Lets the shared subscriptions with one name deliver a message once, even if several of their
  * filters match it. This is how NATS treats a queue group. Thread-safe.
  *
- * <p>Each filter has its own queue. The first queue that offers a message to a member claims it,
- * and the others drop it. A message is dropped only for a claim, so a forgotten claim can repeat a
+ * <p>Each filter has its own queue. The first queue whose member accepts a message claims it, and
+ * the others drop it. A message is dropped only for a claim, so a forgotten claim can repeat a
  * message but not lose it.
  */
 final class OverlappingGroups {
     /** The number of claims above which the oldest is forgotten. */
     private static final int MAX_CLAIMS = 250_000;
+
+    /** The result of offering a message to a member. */
+    enum Outcome {
+        DELIVERED,
+        DECLINED,
+        /** The queue of another filter has delivered the message. */
+        DUPLICATE
+    }
 
     private record Name(TenantId tenant, String group) {}
 
@@ -73,24 +82,27 @@ final class OverlappingGroups {
         return new Name(tenant, filter.text().split("/", 3)[1]);
     }
 
-    private synchronized boolean claim(Place place, AddressFilter filter, int others) {
+    /**
+     * Returns true if the queue of another filter has delivered the message, and counts the drop.
+     */
+    private synchronized boolean dropIfClaimed(Place place, AddressFilter filter) {
         Claim known = claims.get(place);
-        if (known == null) {
-            if (others > 0) {
-                claims.put(place, new Claim(filter, others));
-                place.group().claimCount.incrementAndGet();
-                if (claims.size() > MAX_CLAIMS) {
-                    forget(claims.sequencedKeySet().getFirst());
-                }
-            }
-            return true;
-        } else if (known.owner.equals(filter)) {
-            return true;
+        if (known == null || known.owner.equals(filter)) {
+            return false;
         }
         if (--known.others == 0) {
             forget(place);
         }
-        return false;
+        return true;
+    }
+
+    private synchronized void claim(Place place, AddressFilter filter, int others) {
+        if (others > 0 && claims.putIfAbsent(place, new Claim(filter, others)) == null) {
+            place.group().claimCount.incrementAndGet();
+            if (claims.size() > MAX_CLAIMS) {
+                forget(claims.sequencedKeySet().getFirst());
+            }
+        }
     }
 
     private void forget(Place place) {
@@ -104,22 +116,42 @@ final class OverlappingGroups {
         private final Set<String> wildcards = ConcurrentHashMap.newKeySet();
         private final AtomicInteger claimCount = new AtomicInteger();
 
-        /** Returns false if no message of this group needs a {@link #claim} now. Takes no lock. */
+        /** Returns false if no message of this group needs an {@link #offer} now. Takes no lock. */
         boolean mayOverlap() {
             return claimCount.get() > 0
                     || (!wildcards.isEmpty() && wildcards.size() + literals.size() > 1);
         }
 
-        /** Returns true if the queue of a filter may deliver a message, and false to drop it. */
-        boolean claim(AddressFilter filter, Address address, PartitionKey partition, long offset) {
+        /**
+         * Offers a message to a member, unless the queue of another filter has delivered it. The
+         * lock of the group keeps other queues from deciding while the member does.
+         *
+         * @param member returns true if it accepts the message. It must not block
+         */
+        Outcome offer(
+                AddressFilter filter,
+                Address address,
+                PartitionKey partition,
+                long offset,
+                BooleanSupplier member) {
             String text = address.toString();
             int matches = literals.contains(text) ? 1 : 0;
             for (String wildcard : wildcards) {
                 matches += FilterText.matches(wildcard, text) ? 1 : 0;
             }
-            return (matches <= 1 && claimCount.get() == 0)
-                    || OverlappingGroups.this.claim(
-                            new Place(this, partition, offset), filter, matches - 1);
+            if (matches <= 1 && claimCount.get() == 0) {
+                return member.getAsBoolean() ? Outcome.DELIVERED : Outcome.DECLINED;
+            }
+            var place = new Place(this, partition, offset);
+            synchronized (this) {
+                if (dropIfClaimed(place, filter)) {
+                    return Outcome.DUPLICATE;
+                } else if (!member.getAsBoolean()) {
+                    return Outcome.DECLINED;
+                }
+                claim(place, filter, matches - 1);
+                return Outcome.DELIVERED;
+            }
         }
     }
 }

@@ -14,6 +14,7 @@ import io.mortise.kernel.queue.DeliveryHorizons;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.queue.core.Affinity;
+import io.mortise.kernel.session.OverlappingGroups.Outcome;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -188,22 +189,30 @@ final class SharedGroups implements SessionGroups {
                     return false;
                 }
             }
-            if (isOwn(record) || isClaimedByAnotherFilter(record, partition)) {
+            if (isOwn(record)) {
                 requireNonNull(consumer).acknowledge(delivery.tag());
                 return true;
             }
-            return member.deliver(record, partition, delivery.tag());
+            long tag = delivery.tag();
+            if (group == null || !group.mayOverlap()) {
+                return member.deliver(record, partition, tag);
+            }
+            Outcome outcome =
+                    group.offer(
+                            filter,
+                            record.address(),
+                            partition,
+                            record.offset(),
+                            () -> member.deliver(record, partition, tag));
+            if (outcome == Outcome.DUPLICATE) {
+                requireNonNull(consumer).acknowledge(tag);
+            }
+            return outcome != Outcome.DECLINED;
         }
 
         /** Returns true for a message that the member has published and does not want back. */
         private boolean isOwn(RecordView record) {
             return member.noLocal() && record.publishedBy(clientId);
-        }
-
-        private boolean isClaimedByAnotherFilter(RecordView record, PartitionKey partition) {
-            return group != null
-                    && group.mayOverlap()
-                    && !group.claim(filter, record.address(), partition, record.offset());
         }
 
         @Override

@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
@@ -132,6 +133,9 @@ class NatsFailoverTest {
                 assertThat(subscriber.flush("PONG")).singleElement().asString().contains("tea");
             }
             assertGroupDrains(ports.get(brokerNode));
+            int survivor = ports.get(cluster.awaitActive());
+            assertGroupHasNoEcho(ports.get(brokerNode), survivor);
+            assertGroupHasNoEcho(survivor, ports.get(brokerNode));
             try (var served =
                     new JavaService(
                             JavaService.options("nats://127.0.0.1:" + ports.get(brokerNode)))) {
@@ -231,6 +235,35 @@ class NatsFailoverTest {
             received.addAll(second.flush("PONG"));
             assertThat(received).hasSize(5_000).doesNotHaveDuplicates();
         }
+    }
+
+    /** The other member has an overlapping subject as well, and still gets each message once. */
+    private static void assertGroupHasNoEcho(int publisherPort, int otherPort) throws Exception {
+        String subject = "peers" + publisherPort + ".jobs";
+        List<String> sent = IntStream.range(0, 500).mapToObj(Integer::toString).toList();
+        var own = new ConcurrentLinkedQueue<String>();
+        var others = new ConcurrentLinkedQueue<String>();
+        Connection publisher =
+                Nats.connect(
+                        JavaService.options("nats://127.0.0.1:" + publisherPort).noEcho().build());
+        Connection other =
+                Nats.connect(JavaService.options("nats://127.0.0.1:" + otherPort).build());
+        publisher
+                .createDispatcher(it -> own.add(new String(it.getData(), UTF_8)))
+                .subscribe(subject, "peers");
+        other.createDispatcher(it -> others.add(new String(it.getData(), UTF_8)))
+                .subscribe(subject, "peers")
+                .subscribe(subject.replace("jobs", "*"), "peers");
+        other.flush(JavaService.TIMEOUT);
+
+        sent.forEach(body -> publisher.publish(subject, body.getBytes(UTF_8)));
+        publisher.flush(JavaService.TIMEOUT);
+        assertThat(other.drain(JavaService.TIMEOUT).get()).isTrue();
+        publisher.publish(subject, "alone".getBytes(UTF_8));
+        assertThat(publisher.drain(JavaService.TIMEOUT).get()).isTrue();
+
+        assertThat(own).isEmpty();
+        assertThat(others).containsExactlyInAnyOrderElementsOf(sent);
     }
 
     private static WireClient connected(int port, String commands) throws IOException {

@@ -12,6 +12,12 @@ import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +63,39 @@ class AdminCallsTest {
     void stop() {
         admin.close();
         broker.close();
+    }
+
+    /** Clients such as aiokafka return the message to applications, which compare it with null. */
+    @Test
+    void aSuccessfulChangeHasNoErrorMessage() throws Exception {
+        var creation = new CreateTopicsRequestData().setValidateOnly(true);
+        creation.topics()
+                .add(
+                        new CreatableTopic()
+                                .setName("new")
+                                .setNumPartitions(1)
+                                .setReplicationFactor((short) 1));
+        byte topic = ConfigResource.Type.TOPIC.id();
+        var replacement = new AlterConfigsRequestData().setValidateOnly(true);
+        replacement
+                .resources()
+                .add(
+                        new AlterConfigsRequestData.AlterConfigsResource()
+                                .setResourceType(topic)
+                                .setResourceName("kept"));
+        var change = new IncrementalAlterConfigsRequestData().setValidateOnly(true);
+        change.resources()
+                .add(
+                        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                                .setResourceType(topic)
+                                .setResourceName("kept"));
+        try (var wire = new TransactionWire(broker.broker().port("kafka"), "unused")) {
+            for (ApiMessage request : List.<ApiMessage>of(creation, replacement, change)) {
+                wire.ask(request, request.highestSupportedVersion());
+                assertThat(wire.answer().data().toString())
+                        .contains("errorCode=0, errorMessage=null");
+            }
+        }
     }
 
     @Test

@@ -38,7 +38,8 @@ public final class AlterConfigsHandler implements RequestHandler<AlterConfigsReq
             var answer =
                     new AlterConfigsResourceResponse()
                             .setResourceType(asked.resourceType())
-                            .setResourceName(asked.resourceName());
+                            .setResourceName(asked.resourceName())
+                            .setErrorMessage(null);
             response.responses().add(answer);
             List<Edit> edits =
                     asked.configs().stream()

@@ -64,7 +64,8 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         Completions completions = new Completions();
         Set<String> repeated = repeated(message);
         for (CreatableTopic asked : message.topics()) {
-            CreatableTopicResult result = new CreatableTopicResult().setName(asked.name());
+            CreatableTopicResult result =
+                    new CreatableTopicResult().setName(asked.name()).setErrorMessage(null);
             response.topics().add(result);
             Fault fault =
                     repeated.contains(asked.name())

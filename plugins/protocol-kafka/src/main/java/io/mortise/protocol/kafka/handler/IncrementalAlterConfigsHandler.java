@@ -35,7 +35,8 @@ public final class IncrementalAlterConfigsHandler
             var answer =
                     new AlterConfigsResourceResponse()
                             .setResourceType(asked.resourceType())
-                            .setResourceName(asked.resourceName());
+                            .setResourceName(asked.resourceName())
+                            .setErrorMessage(null);
             response.responses().add(answer);
             List<Edit> edits =
                     asked.configs().stream()

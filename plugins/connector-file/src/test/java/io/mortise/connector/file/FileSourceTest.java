@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SettingFault;
@@ -201,6 +202,60 @@ final class FileSourceTest extends SourceConnectorTck {
             assertThat(data.resolve("in/done/a.log")).hasContent("1\n2");
             assertThat(data.resolve("in/done").toFile().list()).hasSize(3);
             assertThat(harness.positions()).isEmpty();
+        }
+    }
+
+    /** The broker dies after the file is moved, but before it has deleted the file's position. */
+    @ParameterizedTest
+    @CsvSource({"'1,2,', '1,2,1,2'", "'1,2,3,', '1,2,1,2,3'", "'7,', '1,2,7'"})
+    void nextFileOfAMovedNameIsReadWholeAfterACrash(String next, String expected) throws Exception {
+        Path file = data.resolve("in/a.log");
+        add("a.log", "1\n2\n", UTF_8);
+        try (SourceHarness harness =
+                harness("complete", "true", "files.settle.ms", "0", "files.move.to", "done")) {
+            Map<String, String> stored = Map.of();
+            try (SourceRun run = harness.task()) {
+                run.start();
+                run.commit(run.poll());
+                for (int i = 0; i < 5 && Files.exists(file); i++) {
+                    stored = Map.copyOf(harness.positions());
+                    assertThat(run.poll()).isEmpty();
+                }
+            }
+            assertThat(file).doesNotExist();
+            var position = new SourcePosition("a.log", requireNonNull(stored.get("a.log")));
+            add("a.log", next.replace(',', '\n'), UTF_8);
+            try (SourceRun run = harness.task()) {
+                run.commit(
+                        List.of(
+                                new SourceRecord(
+                                        "other", -1, -1, null, null, List.of(), position)));
+                run.bring(_ -> !Files.exists(file));
+            }
+
+            assertThat(harness.records())
+                    .filteredOn(it -> !it.topic().equals("other"))
+                    .map(it -> new String(it.value(), UTF_8))
+                    .containsExactly(expected.split(","));
+        }
+    }
+
+    @Test
+    void storedFileIsNotReadAgainAfterACrashBeforeItsMove() throws Exception {
+        Path file = data.resolve("in/a.log");
+        add("a.log", "1\n2\n", UTF_8);
+        try (SourceHarness harness =
+                harness("complete", "true", "files.settle.ms", "0", "files.move.to", "done")) {
+            try (SourceRun run = harness.task()) {
+                run.start();
+                run.commit(run.poll());
+                assertThat(run.poll()).isEmpty();
+            }
+            assertThat(file).exists();
+            try (SourceRun run = harness.task()) {
+                run.bring(_ -> !Files.exists(file));
+            }
+            assertThat(harness.records()).hasSize(2);
         }
     }
 

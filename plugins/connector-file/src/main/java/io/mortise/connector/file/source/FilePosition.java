@@ -27,6 +27,9 @@ record FilePosition(
     /** Marks a name whose file was moved away, until its position is deleted. */
     static final String MOVED = "moved";
 
+    /** Precedes the position of a file that is stored completely, and may have been moved since. */
+    static final String MOVING = "moving ";
+
     static FilePosition of(String offset) {
         String[] parts = offset.split(" ", 2);
         String[] file = parts[1].split(CHECKSUM, 2);
@@ -48,6 +51,17 @@ record FilePosition(
                 + CHECKSUM
                 + checksum
                 + (hash == null ? "" : " " + Long.toHexString(hash) + " " + modifiedMillis);
+    }
+
+    FilePosition modifiedAt(long millis) {
+        return new FilePosition(bytes, file, checksum, hash, millis);
+    }
+
+    /** Returns true if the path refers to the same file, which is unchanged and ends here. */
+    boolean isEndOf(Path path) throws IOException {
+        return isAt(path)
+                && Files.size(path) == bytes
+                && Files.getLastModifiedTime(path).toMillis() == modifiedMillis;
     }
 
     boolean isAt(Path path) throws IOException {

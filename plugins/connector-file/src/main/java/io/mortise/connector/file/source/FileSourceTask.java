@@ -20,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,6 +50,9 @@ public final class FileSourceTask implements SourceTask {
 
     /** The files that the last poll has read to their end, and that must be moved. */
     private final Set<Path> finished = new TreeSet<>();
+
+    /** True once the positions of the {@link #finished} files say that they may have been moved. */
+    private boolean finishedAreMarked;
 
     /** The read position by file name. The file may have been renamed since. */
     private final Map<String, FilePosition> places = new HashMap<>();
@@ -89,17 +93,33 @@ public final class FileSourceTask implements SourceTask {
 
     @Override
     public void start(Map<String, String> positions) throws RetriableException {
-        positions.forEach(
-                (name, offset) -> {
-                    if (!offset.equals(FilePosition.MOVED)) {
-                        places.put(name, FilePosition.of(offset));
-                    }
-                });
         try {
+            for (Map.Entry<String, String> position : positions.entrySet()) {
+                restore(position.getKey(), position.getValue());
+            }
             watched.find().forEach(path -> unfinished.add(nameOf(path)));
         } catch (IOException e) {
             throw away(e);
         }
+    }
+
+    private void restore(String name, String offset) throws IOException {
+        if (offset.startsWith(FilePosition.MOVING)) {
+            FilePosition end = FilePosition.of(offset.substring(FilePosition.MOVING.length()));
+            if (end.isEndOf(watched.path().resolveSibling(name))) {
+                places.put(name, end);
+            } else {
+                forget(name);
+            }
+        } else if (!offset.equals(FilePosition.MOVED)) {
+            places.put(name, FilePosition.of(offset));
+        }
+    }
+
+    /** Deletes the position of a moved file, so that the next one of its name is read whole. */
+    private void forget(String name) {
+        places.remove(name);
+        unreportedPositions.put(name, new SourcePosition(name, FilePosition.MOVED));
     }
 
     private RetriableException away(IOException e) {
@@ -112,8 +132,12 @@ public final class FileSourceTask implements SourceTask {
         skippedBytes = 0;
         try {
             if (complete != null && !finished.isEmpty()) {
-                moveFinished(complete);
-                return List.of(); // The broker stores the reset positions before any new record.
+                if (finishedAreMarked) {
+                    moveFinished(complete);
+                } else {
+                    markFinished();
+                }
+                return List.of(); // The broker stores the changed positions before it polls again.
             }
             List<SourceRecord> records = read();
             if (records.isEmpty() && skipped.isEmpty() && finished.isEmpty()) {
@@ -126,7 +150,27 @@ public final class FileSourceTask implements SourceTask {
         }
     }
 
-    /** The broker polls again only when it has committed the previous poll's records. */
+    /**
+     * Marks the positions of files before they are moved. After a crash, an unmarked position of a
+     * moved file would apply to the next file of its name, and skip the lines that both begin with.
+     * The broker polls again only when it has committed the previous poll's records.
+     */
+    private void markFinished() throws IOException {
+        for (Path path : List.copyOf(finished)) {
+            TailedFile file = open.get(path);
+            if (file != null && file.isAt(path) && file.isAtEnd()) {
+                String name = nameOf(path);
+                FilePosition end =
+                        file.place().modifiedAt(Files.getLastModifiedTime(path).toMillis());
+                unreportedPositions.put(
+                        name, new SourcePosition(name, FilePosition.MOVING + end.offset()));
+            } else {
+                finished.remove(path);
+            }
+        }
+        finishedAreMarked = !finished.isEmpty();
+    }
+
     private void moveFinished(CompleteFiles files) throws IOException {
         int moved = 0;
         for (Path path : finished) {
@@ -151,12 +195,11 @@ public final class FileSourceTask implements SourceTask {
                 }
                 moved++;
                 release(path, file);
-                String name = nameOf(path);
-                places.remove(name);
-                unreportedPositions.put(name, new SourcePosition(name, FilePosition.MOVED));
+                forget(nameOf(path));
             }
         }
         finished.clear();
+        finishedAreMarked = false;
     }
 
     @Override
@@ -384,6 +427,7 @@ public final class FileSourceTask implements SourceTask {
         places.clear();
         unfinished.clear();
         finished.clear();
+        finishedAreMarked = false;
         gaps.clear();
         unreportedPositions.clear();
         failure = null;

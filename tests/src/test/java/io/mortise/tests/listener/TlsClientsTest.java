@@ -79,8 +79,10 @@ class TlsClientsTest {
     /** Returns what OpenSSL's client prints about a successful handshake. */
     private String connect(EmbeddedBroker broker, String options) throws Exception {
         List<String> command = new ArrayList<>(List.of(TestTools.program("openssl").toString()));
-        String words = "s_client -CAfile ca.crt -verify_return_error -connect 127.0.0.1:%d %s";
-        command.addAll(List.of(words.formatted(broker.port("mqtt"), options).split(" ")));
+        String words =
+                "s_client -CAfile ca.crt -verify_return_error -connect 127.0.0.1:%d %s"
+                        .formatted(broker.port("mqtt"), options);
+        command.addAll(List.of(words.split(" ")));
         var builder =
                 new ProcessBuilder(command)
                         .directory(folder.toFile())

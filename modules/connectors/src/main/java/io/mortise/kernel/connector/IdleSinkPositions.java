@@ -3,6 +3,7 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.SinkPositions.Position;
+import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -123,7 +124,7 @@ final class IdleSinkPositions {
                     TaskGroup.await(
                             keptThere()
                                     ? positions.noteTopics(next)
-                                    : store(epoch, positions.texts(next), reset));
+                                    : store(epoch, positions, next, reset));
                     if (hasExportLimits()) {
                         TaskGroup.await(positions.noteEpochs(next));
                     }
@@ -131,23 +132,45 @@ final class IdleSinkPositions {
                 });
     }
 
-    private CompletionStage<Void> store(long epoch, Map<String, String> positions, boolean reset)
+    /**
+     * A processor keeps its state if no position moves back, so that an operator can pass a gap.
+     * Records that are read again would be counted twice.
+     */
+    private CompletionStage<Void> store(
+            long epoch, SinkPositions positions, Map<SinkPartition, Position> next, boolean reset)
             throws InterruptedException {
         List<String> state =
                 group.backend().readSettled(epoch).keySet().stream()
                         .filter(ProcessorState::owns)
                         .toList();
         if (!reset && !state.isEmpty() && connector instanceof ProcessorConnector) {
-            throw new RefusedException(
-                    Reason.INVALID_REQUEST,
-                    "the connector's state belongs to its current positions. Before you set them, "
-                            + ProcessorState.resetAdvice(definition.name()));
+            if (movesBack(positions.read(), next)) {
+                throw new RefusedException(
+                        Reason.INVALID_REQUEST,
+                        "the connector's state includes the records before its current positions."
+                                + " Before you move them back, "
+                                + ProcessorState.resetAdvice(definition.name()));
+            }
+            return group.backend().write(definition.name(), epoch, positions.texts(next));
         }
-        Map<String, @Nullable String> changes = new HashMap<>(positions);
+        Map<String, @Nullable String> changes = new HashMap<>(positions.texts(next));
         state.forEach(key -> changes.put(key, null));
         return group.backend()
                 .write(definition.name(), epoch, changes)
                 .thenCompose(_ -> group.backend().chunks(epoch).retain(0, 0));
+    }
+
+    private static boolean movesBack(
+            Map<SinkPartition, LogPosition> current, Map<SinkPartition, Position> next) {
+        return next.entrySet().stream()
+                .anyMatch(
+                        it ->
+                                it.getValue()
+                                                .next()
+                                                .compareTo(
+                                                        current.getOrDefault(
+                                                                it.getKey(), LogPosition.at(0)))
+                                        < 0);
     }
 
     private Partition partition(String name, List<String> carried) {

@@ -351,6 +351,21 @@ class ProcessorRuntimeTest {
     }
 
     @Test
+    void positionMovesForwardWithTheState() {
+        node.append("in", 0, "1", "2");
+        create(STATEFUL);
+        awaitPosition("in-0", 2);
+        done(node.runtime.pause("p", true));
+        node.append("in", 0, "100", "4");
+
+        node.runtime.moveTo("p", Map.of("in-0", "3"));
+        done(node.runtime.pause("p", false));
+
+        awaitPosition("in-0", 4);
+        assertThat(node.texts("out")).containsExactly("1=1", "2=3", "4=7");
+    }
+
+    @Test
     void stateSurvivesUpToItsLimitAndNothingIsCommittedBeyond() throws IOException {
         String odd = "a-1 \ud800 \ud83d\ude00 \uffff0041 \udc00";
         String large = "x".repeat(Output.MAX_STATE_BYTES - 1_000);

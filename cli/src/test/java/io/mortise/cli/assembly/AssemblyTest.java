@@ -42,6 +42,7 @@ class AssemblyTest {
                         "mortise-kernel-1",
                         "mortise-kernel-remote-1",
                         "mortise-kernel-ingest-1",
+                        "netty-tcnative-classes-2",
                         "ratis-server-3")) {
             jar("lib/kernel/" + jar, "class", "");
         }
@@ -99,6 +100,13 @@ class AssemblyTest {
                         "runtime/bin/java");
         assertThat(folder.resolve("conf/mortise.yaml")).content().doesNotContain("secret");
         assertThat(Assembly.selectionOf(folder)).containsExactly("storage-hdfs");
+    }
+
+    @Test
+    void anOptionalLibraryIsCopiedIfItIsNamed() throws Exception {
+        Assembly.create(home, folder, List.of("boringssl"), false);
+
+        assertThat(files()).contains("lib/kernel/netty-tcnative-classes-2.jar");
     }
 
     @Test

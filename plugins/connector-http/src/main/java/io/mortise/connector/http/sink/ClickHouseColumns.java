@@ -91,7 +91,7 @@ final class ClickHouseColumns {
             if (fields.length > 1) {
                 var type = ClickHouseType.parse(fields[1].translateEscapes());
                 columns.put(
-                        fields[0].translateEscapes(),
+                        fields[0].translateEscapes().intern(), // As the parser's names are.
                         new Column(type.innermost().name(), check(type)));
             }
         }

@@ -10,6 +10,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
 
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.connector.http.client.WebhookResponse;
@@ -47,7 +48,8 @@ import java.util.stream.Collectors;
 final class ClickHouseDestination implements Destination {
     private static final String TOKEN = "insert_deduplication_token";
     private static final String ZONE_PREFIX = "timezone=";
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON =
+            JsonFactory.builder().enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER).build();
     private static final Pattern CODE = Pattern.compile("^Code: (\\d{1,9})", Pattern.MULTILINE);
 
     /** The codes for a value that cannot be parsed, does not fit, or violates a constraint. */

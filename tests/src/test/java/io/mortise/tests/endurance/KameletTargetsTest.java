@@ -19,7 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How the Kamelets for EventBridge and Trino reach their targets. */
+/**
+ * Tests that the EventBridge Kamelet waits for a missing bus, and that the Trino Kamelet uses TLS.
+ */
 @Tag("deep")
 @Tag("no-rerun")
 class KameletTargetsTest {

@@ -56,8 +56,8 @@ final class UncommittedRejections {
     }
 
     /**
-     * Notes reported records. They must have positions, because two equal messages of a queue
-     * cannot be told from one that is delivered twice.
+     * Remembers reported records. The records must have positions, because without a position a
+     * redelivered message is indistinguishable from a second message with the same content.
      */
     void reported(List<RejectedRecord> records) {
         records.forEach(it -> currentPoll.add(Identity.of(it)));

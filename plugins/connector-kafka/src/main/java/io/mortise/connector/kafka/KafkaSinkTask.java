@@ -58,7 +58,10 @@ final class KafkaSinkTask implements SinkTask {
     /** Under a rate limit, a batch holds the bytes of this many seconds. */
     private static final int BURST_SECONDS = 4;
 
-    /** How often a record must be refused with an unknown error after another was accepted. */
+    /**
+     * The number of attempts that must fail with an unknown error, after the cluster has accepted
+     * another record, before a record is rejected.
+     */
     private static final int SUSPECT_ATTEMPTS = 15;
 
     /** This many refused records of a partition in a row are taken for an outage. */

@@ -31,7 +31,7 @@ import java.util.Set;
  * are not tolerated, the sink stops at the suspect and skips nothing, so it needs no such proof.
  */
 final class RefusedRows {
-    /** How often the second pass tries a suspect. */
+    /** The number of attempts to write a suspect row in the second pass. */
     private static final int ATTEMPTS = 15;
 
     /** This many suspects in a row are taken for an outage. */

@@ -31,6 +31,11 @@ final class ConnectorNotes {
     private static final Pattern GROUPS_OTHER_THAN_KEY =
             Pattern.compile("(?i)\\bgroup\\s+by\\b(?!\\s+key\\s*(having\\b|;|$))");
 
+    /** The types of the Kamelets of 0.9.0 that have the guarantee {@code NONE}. */
+    private static final Pattern UNTESTED_KAMELET =
+            Pattern.compile(
+                    "(aws-lambda|aws-redshift|azure-eventhubs|couchbase|google-pubsub|ibm-mq|infinispan|salesforce|sap-hana|slack|snowflake|telegram)-sink");
+
     private ConnectorNotes() {}
 
     /** Returns one sentence for each finding, sorted by connector. None contains a secret. */
@@ -71,10 +76,22 @@ final class ConnectorNotes {
                     "will fail unless the key determines its groups: add OVER (PARTITION BY ...) to"
                             + " lag, latest and changed");
         }
+        if (lacksLossConfirmation(connector)) {
+            notes.add(
+                    "will fail until an update sets errors.loss.accepted to true, because it may"
+                            + " lose or repeat records");
+        }
         if (hasAccessControl) {
             notes.add("has no author, so no access rule can stop it until an update adopts it");
         }
         return notes;
+    }
+
+    private static boolean lacksLossConfirmation(ConnectorDefinition connector) {
+        Map<String, String> settings = connector.settings();
+        return connector.plugin().equals("connector-kafka-connect")
+                && UNTESTED_KAMELET.matcher(settings.getOrDefault("type", "")).matches()
+                && !Boolean.parseBoolean(settings.get("errors.loss.accepted"));
     }
 
     private static boolean mayMixHistories(ConnectorDefinition connector) {

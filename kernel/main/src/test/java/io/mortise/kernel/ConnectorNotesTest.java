@@ -80,6 +80,25 @@ final class ConnectorNotesTest {
                 .contains("PARTITION BY");
     }
 
+    @Test
+    void namesAKameletWithoutAGuarantee() {
+        assertThat(
+                        notes(
+                                connector("a", "kafka-connect", Map.of("type", "slack-sink")),
+                                connector("b", "kafka-connect", Map.of("type", "sftp-sink")),
+                                connector(
+                                        "c",
+                                        "kafka-connect",
+                                        Map.of(
+                                                "type",
+                                                "slack-sink",
+                                                "errors.loss.accepted",
+                                                "true"))))
+                .singleElement()
+                .asString()
+                .startsWith("connector 'a' will fail until an update sets errors.loss.accepted");
+    }
+
     private static MetadataRecord query(String name, String selection) {
         return connector(name, "sql", Map.of("sql", "SELECT " + selection));
     }

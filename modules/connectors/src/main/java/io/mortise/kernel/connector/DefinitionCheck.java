@@ -69,20 +69,12 @@ final class DefinitionCheck {
                         plugin.context(),
                         sound.settings().redaction(),
                         () -> topicFaults(sound.connector(), definition, sound.settings())));
-        faults.addAll(
-                PluginCall.call(
-                        plugin.context(),
-                        sound.settings().redaction(),
-                        () -> guaranteeFaults(sound.connector(), sound.settings())));
         if (!faults.isEmpty()) {
             throw refused(definition, faults);
         }
         return sound;
     }
 
-    /**
-     * A stored connector is not checked again at its start, so that an upgrade does not stop it.
-     */
     private static List<SettingFault> guaranteeFaults(
             Connector connector, ConnectorSettings.Checked checked) {
         return connector.guarantee(checked.connector()) != Guarantee.NONE
@@ -154,6 +146,13 @@ final class DefinitionCheck {
                             settings.check(
                                     connector, SinkMigration.settingsFor(connector, definition));
                     List<SettingFault> faults = faults(connector, definition, checked);
+                    if (faults.isEmpty()) {
+                        faults.addAll(
+                                PluginCall.call(
+                                        plugin.context(),
+                                        checked.redaction(),
+                                        () -> guaranteeFaults(connector, checked)));
+                    }
                     if (!faults.isEmpty()) {
                         throw refused(definition, faults);
                     }

@@ -85,9 +85,19 @@ class ConnectorStartTest {
     }
 
     @Test
-    void storedConnectorWithoutAGuaranteeKeepsRunning() {
+    void storedConnectorWithoutAGuaranteeFailsUntilItIsConfirmed() {
         guarantee = Guarantee.NONE;
         node.earlierConnector("c", List.of("t"));
+        ConnectorStatus failed = node.await("c", State.FAILED);
+        assertThat(failed.lastError()).contains("errors.loss.accepted: must be true");
+        assertThat(failed.tasks()).isEmpty();
+        ConnectorNode.done(
+                node.runtime.update(
+                        "c",
+                        null,
+                        Map.of("errors.loss.accepted", "true"),
+                        it -> it,
+                        ConnectorNode.OWNER));
         node.await("c", State.RUNNING);
     }
 }

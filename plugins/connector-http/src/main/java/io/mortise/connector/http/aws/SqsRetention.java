@@ -3,6 +3,8 @@
 
 package io.mortise.connector.http.aws;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.InputGap;
@@ -17,9 +19,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds a pause between two polls that is longer than the queue's retention period, in which SQS
- * may have deleted messages. The service's time of the last poll is stored as the position of the
- * queue. Not thread-safe.
+ * Detects that SQS may have deleted unread messages, which the service does not report. Not
+ * thread-safe.
+ *
+ * <p>The position of the queue estimates when its oldest unread message was sent: it is the time of
+ * the oldest message of the last response, or the service's time if that response was empty. There
+ * is a gap if the position is older than the retention period. SQS delivers messages only roughly
+ * in order, so there is also a gap if a received message was about to expire.
  */
 final class SqsRetention {
     private static final String ATTRIBUTE = "MessageRetentionPeriod";
@@ -34,9 +40,27 @@ final class SqsRetention {
     /** The time of the last poll, or 0 before the first check of a new connector. */
     private long polledMillis;
 
+    /** The estimated time of the oldest unread message. */
+    private long positionMillis;
+
+    /** The time of the last poll before the position was stored. */
     private long storedMillis;
 
-    /** The time between two checks, and by which the stored position may lag. */
+    private long retentionMillis;
+
+    /**
+     * Messages that were sent before this time cause no gap. They were already about to expire when
+     * the connector was created or passed a gap.
+     */
+    private long acceptedMillis;
+
+    /** The gap that the next {@link #check} returns, or null. */
+    private @Nullable InputGap backlogGap;
+
+    /**
+     * The time between two checks, and by which the stored position may lag. A message with less
+     * time left is about to expire.
+     */
     private long intervalMillis = MAX_INTERVAL_MILLIS;
 
     private long nextCheckNanos;
@@ -47,6 +71,7 @@ final class SqsRetention {
         this.url = context.settings().text(SqsSource.QUEUE);
         this.name = url.substring(url.lastIndexOf('/') + 1);
         this.polledMillis = parse(positions.getOrDefault(name, NOW));
+        this.positionMillis = polledMillis;
         this.storedMillis = polledMillis;
         this.nextCheckNanos = context.plugin().clock().nanoTime();
     }
@@ -66,6 +91,12 @@ final class SqsRetention {
 
     /** Returns the gap since the last poll, or null. Asks the service only if a check is due. */
     @Nullable InputGap check() throws Exception {
+        if (backlogGap != null) {
+            InputGap gap = backlogGap;
+            backlogGap = null;
+            acceptLosses();
+            return gap;
+        }
         long nowNanos = context.plugin().clock().nanoTime();
         if (nowNanos - nextCheckNanos < 0) {
             return null;
@@ -76,32 +107,58 @@ final class SqsRetention {
                                 Map.of("QueueUrl", url, "AttributeNames", List.of(ATTRIBUTE)))
                         .requiredAt("/Attributes/" + ATTRIBUTE)
                         .asLong();
-        long retentionMillis = TimeUnit.SECONDS.toMillis(seconds);
+        retentionMillis = TimeUnit.SECONDS.toMillis(seconds);
         intervalMillis = Math.clamp(retentionMillis / 10, 1_000, MAX_INTERVAL_MILLIS);
         nextCheckNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(intervalMillis);
 
         InputGap gap = null;
-        if (polledMillis > 0 && client.serverMillis() - polledMillis > retentionMillis) {
-            gap = gap(seconds);
+        if (polledMillis > 0 && client.serverMillis() - positionMillis > retentionMillis) {
+            gap = gap("was last read up to " + Instant.ofEpochMilli(positionMillis));
         }
         if (polledMillis == 0 || gap != null) {
-            polledMillis = client.serverMillis();
+            acceptLosses();
         }
         return gap;
     }
 
-    private InputGap gap(long retentionSeconds) {
+    private void acceptLosses() {
+        polledMillis = client.serverMillis();
+        positionMillis = polledMillis;
+        acceptedMillis = expiringBeforeMillis();
+    }
+
+    /** Returns the time before which a message must have been sent to be about to expire. */
+    private long expiringBeforeMillis() {
+        return polledMillis - retentionMillis + intervalMillis;
+    }
+
+    private InputGap gap(String evidence) {
         return new InputGap(
-                "SQS may have deleted unread messages of %s, which keeps them for %d s and was last polled at %s"
-                        .formatted(name, retentionSeconds, Instant.ofEpochMilli(polledMillis)),
+                "SQS may have deleted unread messages of %s, which keeps them for %d s and %s"
+                        .formatted(
+                                name, TimeUnit.MILLISECONDS.toSeconds(retentionMillis), evidence),
                 1,
                 "To continue without them, pause the connector, run 'mortise connector positions %s --set %s=%s', and resume it"
                         .formatted(context.connector(), name, NOW));
     }
 
-    /** Notes that the client's last request has asked for messages successfully. */
-    void polled() {
+    /**
+     * Notes the messages of the client's last response. A gap that they reveal is left to the next
+     * {@link #check}, so that the broker stores these messages before they expire.
+     */
+    void received(JsonNode messages) {
         polledMillis = client.serverMillis();
+        positionMillis = polledMillis;
+        for (JsonNode message : messages) {
+            long sentMillis = message.at("/Attributes/SentTimestamp").asLong(polledMillis);
+            positionMillis = Math.min(positionMillis, Math.max(sentMillis, acceptedMillis));
+            if (sentMillis >= acceptedMillis && sentMillis < expiringBeforeMillis()) {
+                backlogGap =
+                        gap(
+                                "has a backlog that reaches back to "
+                                        + Instant.ofEpochMilli(sentMillis));
+            }
+        }
     }
 
     boolean isPositionDue() {
@@ -114,6 +171,6 @@ final class SqsRetention {
             return List.of();
         }
         storedMillis = polledMillis;
-        return List.of(new SourcePosition(name, Long.toString(polledMillis)));
+        return List.of(new SourcePosition(name, Long.toString(positionMillis)));
     }
 }

@@ -119,7 +119,7 @@ final class SqsTask implements SourceTask {
                 }
                 break; // Dropping the received messages would waste one of their deliveries.
             }
-            retention().polled();
+            retention().received(messages);
             for (JsonNode message : messages) {
                 SourceRecord record = record(message);
                 String receipt = message.required("ReceiptHandle").asText();

@@ -54,6 +54,16 @@ final class MockSqs extends MockService {
         return deliveries;
     }
 
+    /** Returns true if a request would receive a message. */
+    synchronized boolean hasVisibleMessage() {
+        long now = System.nanoTime();
+        return messages.keySet().stream().anyMatch(it -> isVisible(it, now));
+    }
+
+    private boolean isVisible(String id, long nowNanos) {
+        return nowNanos - hiddenUntilNanos.getOrDefault(id, nowNanos) >= 0;
+    }
+
     synchronized int size() {
         return messages.size();
     }
@@ -82,7 +92,7 @@ final class MockSqs extends MockService {
             if (received.size() == request.required("MaxNumberOfMessages").asInt()) {
                 break;
             }
-            if (now - hiddenUntilNanos.getOrDefault(message.getKey(), now) >= 0) {
+            if (isVisible(message.getKey(), now)) {
                 hiddenUntilNanos.put(message.getKey(), until);
                 received.add(message.getValue());
                 deliveries++;

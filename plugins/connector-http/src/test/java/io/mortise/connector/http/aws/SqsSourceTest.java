@@ -17,6 +17,7 @@ import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
 import io.mortise.spi.testing.connector.SourceHarness;
 import io.mortise.spi.testing.connector.SourceRun;
@@ -170,6 +171,49 @@ class SqsSourceTest extends SourceConnectorTck {
     }
 
     @Test
+    void backlogThatIsAboutToExpireIsAGap() throws Exception {
+        sendWithAge(3_570);
+        try (var harness = new SourceHarness(connector(), "move", settings());
+                SourceRun run = harness.task()) {
+            harness.setPosition("orders", Long.toString(System.currentTimeMillis()));
+            assertThatThrownBy(() -> run.bring(_ -> true))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContainingAll("backlog", "positions move --set orders=now");
+            assertThat(harness.records()).hasSize(1);
+            run.stop();
+
+            sendWithAge(3_570);
+            harness.setPosition("orders", "now");
+            run.bring(records -> records.size() == 2);
+            give(List.of(1L));
+            run.bring(records -> records.size() == 3);
+        }
+    }
+
+    @Test
+    void positionInABacklogIsTheTimeOfItsMessages() throws Exception {
+        for (int i = 0; i < 1_000; i++) {
+            sendWithAge(3_000);
+        }
+        long backlogMillis = System.currentTimeMillis() - 3_000_000;
+        try (var harness = new SourceHarness(connector(), "move", settings());
+                SourceRun run = harness.task()) {
+            harness.setPosition("orders", Long.toString(backlogMillis - 100_000));
+            run.start();
+            run.committed(run.poll());
+            assertThat(run.poll()).as("the poll that stores the position").isEmpty();
+            assertThat(harness.positions().get("orders"))
+                    .asLong()
+                    .isBetween(backlogMillis - 60_000, backlogMillis);
+        }
+    }
+
+    private void sendWithAge(int seconds) throws Exception {
+        long sentMillis = System.currentTimeMillis() - seconds * 1_000L;
+        queue.send("{}", Map.of("Attributes", Map.of("SentTimestamp", Long.toString(sentMillis))));
+    }
+
+    @Test
     void otherTasksWaitWhileTheBrokerDoesNotStoreAPoll() throws Exception {
         give(List.of(1L));
         try (var harness = new SourceHarness(new OneGeneration(), "move", settings());
@@ -178,7 +222,7 @@ class SqsSourceTest extends SourceConnectorTck {
             start(blocked);
             other.start();
             List<SourceRecord> held = blocked.poll();
-            Thread.sleep(3_100); // the visibility timeout
+            Await.until("the visibility timeout has passed", queue::hasVisibleMessage);
             assertThat(other.poll()).isEmpty();
             assertThat(queue.deliveries()).isOne();
 

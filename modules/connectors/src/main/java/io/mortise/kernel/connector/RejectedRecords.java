@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Handles a task's rejected records: counts them, keeps the most recent for the status, and writes
@@ -44,12 +45,19 @@ final class RejectedRecords implements StagedRejections {
 
     @Override
     public void add(Stage stage, List<RejectedRecord> rejected) {
+        add(stage, rejected, _ -> true);
+    }
+
+    /** Reports all records, but writes dead letters only for those that match the predicate. */
+    void add(Stage stage, List<RejectedRecord> rejected, Predicate<SinkRecord> needsLetter) {
         List<RejectedRecord> records =
                 rejected.stream()
                         .map(it -> new RejectedRecord(it.source(), redaction.apply(it.why())))
                         .toList();
         if (letters != null) {
-            letters.keep(stage, records, clock.wallMillis());
+            List<RejectedRecord> unwritten =
+                    records.stream().filter(it -> needsLetter.test(it.source())).toList();
+            letters.keep(stage, unwritten, clock.wallMillis());
         }
         counts.rejected(records.size());
         records.forEach(this::show);

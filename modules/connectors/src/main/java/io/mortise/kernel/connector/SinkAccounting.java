@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Counts a sink's records when the target has stored them, and reports a rejected record only once
@@ -19,6 +20,7 @@ import java.util.Map;
  */
 final class SinkAccounting implements StagedRejections {
     private final SinkProgress progress;
+    private final Predicate<SinkRecord> needsLetter;
 
     /** The rejected records that the positions have not passed, and that a retry delivers again. */
     private final Map<SinkPartition, RejectedOffsets> rejected = new HashMap<>();
@@ -36,7 +38,8 @@ final class SinkAccounting implements StagedRejections {
         }
     }
 
-    SinkAccounting(SinkProgress progress) {
+    SinkAccounting(SinkProgress progress, Predicate<SinkRecord> needsLetter) {
+        this.needsLetter = needsLetter;
         this.progress = progress;
     }
 
@@ -45,7 +48,7 @@ final class SinkAccounting implements StagedRejections {
         List<RejectedRecord> unreported =
                 records.stream().filter(it -> !isRejected(it.source())).toList();
         if (!unreported.isEmpty()) {
-            progress.rejected().add(stage, unreported);
+            progress.rejected().add(stage, unreported, needsLetter);
             for (RejectedRecord each : unreported) {
                 rejected.computeIfAbsent(partition(each.source()), _ -> new RejectedOffsets())
                         .add(each.source());

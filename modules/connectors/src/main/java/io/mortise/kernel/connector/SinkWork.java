@@ -16,6 +16,7 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.RejectedRecordException;
@@ -55,6 +56,10 @@ final class SinkWork implements TaskThread.Work {
     private final HostedTaskContext context;
     private final TaskThread thread;
     private final @Nullable DeadLetterWriter letters;
+
+    /** Null unless the connector has a dead-letter topic and delivers exactly once. */
+    private final @Nullable UnsettledLetters unsettled;
+
     private final SinkProgress progress;
     private final SinkAccounting accounting;
     private final SinkTask task;
@@ -114,7 +119,13 @@ final class SinkWork implements TaskThread.Work {
         this.progress = progress;
         this.backlog = progress.backlog();
         this.notes = new ExportNotes(group, backlog);
-        this.accounting = new SinkAccounting(progress);
+        this.unsettled =
+                letters != null && connector.guarantee(context.settings()) == Guarantee.EXACTLY_ONCE
+                        ? new UnsettledLetters(group, letters)
+                        : null;
+        this.accounting =
+                new SinkAccounting(
+                        progress, unsettled == null ? _ -> true : unsettled::needsLetter);
         this.replacesRows = connector.replacesRows(context.settings());
         this.acceptsReusedOffsets = connector.acceptsReusedOffsets(context.settings());
         this.identity = connector.recordIdentity(context.settings());
@@ -239,7 +250,10 @@ final class SinkWork implements TaskThread.Work {
             readers = opened;
             List<SinkReader> dead =
                     replay == null ? List.of() : opened.add(replayed, positions, letters);
-            opened.add(partitions, positions, null);
+            List<SinkReader> inputs = opened.add(partitions, positions, null);
+            if (unsettled != null) {
+                unsettled.recover(inputs);
+            }
             opened.startAt(partialWrites);
             accounting.discardBuffered();
             conversion.buffered().clear();
@@ -586,7 +600,17 @@ final class SinkWork implements TaskThread.Work {
             moved.forEach(keeper::moved);
             keeper.write();
         }
+        settleLetters();
         return !moved.isEmpty();
+    }
+
+    private void settleLetters() throws InterruptedException {
+        if (unsettled != null) {
+            List<SinkPartition> settled = unsettled.settled(readers.all());
+            if (!settled.isEmpty() && (keeper == null || keeper.finish())) {
+                unsettled.unmark(settled);
+            }
+        }
     }
 
     /** Counts the records that a failed call wrote before it failed. */

@@ -72,6 +72,50 @@ class KilledSinkTest {
         }
     }
 
+    @Test
+    void exactlyOnceSinkRepeatsADeadLetterOnlyAfterARewind() throws Exception {
+        system.keepsPositions = true;
+        var left = new AtomicReference<@Nullable VolatileFileLayer>();
+        try (var node = new ConnectorNode()) {
+            node.topic("t", 1);
+            node.topic("dead", 1);
+            node.append("t", 0, "bad", "bad");
+            system.step =
+                    (now, _) -> {
+                        if (left.get() == null && now == Moment.WRITTEN) {
+                            system.positions.clear(); // The target has not committed the batch.
+                            left.set(node.crashed());
+                        }
+                        if (left.get() != null) {
+                            throw new RetriableException("the node is dead", null);
+                        }
+                    };
+            node.install(system);
+            node.connector(
+                    "c",
+                    List.of("t"),
+                    Map.of("errors.tolerance", "all", "errors.deadletterqueue.topic.name", "dead"));
+            Await.until("the crash", () -> left.get() != null);
+        }
+        system.step = (_, _) -> {};
+        try (var node = ConnectorNode.after(left.get())) {
+            node.append("t", 0, "bad", "a");
+            node.install(system);
+            Await.until("the last record", () -> system.arrived.size() == 1);
+            assertThat(node.headers("dead"))
+                    .filteredOn(it -> it.startsWith("__connect.errors.offset="))
+                    .map(it -> it.substring(it.indexOf('=') + 1))
+                    .containsExactly("0", "1", "2");
+
+            ConnectorNode.done(node.runtime.pause("c", true));
+            node.await("c", ConnectorStatus.State.PAUSED);
+            system.positions.clear();
+            ConnectorNode.done(node.runtime.pause("c", false));
+            Await.until("the last record again", () -> system.arrived.size() == 2);
+            assertThat(node.texts("dead")).hasSize(6);
+        }
+    }
+
     /** At its second time, so that there are positions to go on from. */
     private void killAt(Moment moment) throws Exception {
         var left = new AtomicReference<@Nullable VolatileFileLayer>();

@@ -59,6 +59,7 @@ class KameletContentTest {
             broker.install(HOST);
             assertFilesAreStoredOrRefused(broker, ftp, route);
 
+            ftp.sinkSettings().put("files.delete", "true");
             for (var user : Map.of("readonly", "renamed", "nodelete", "deleted").entrySet()) {
                 ftp.sinkSettings().put("username", user.getKey());
                 var source = new Pipeline(broker, route, user.getKey(), ftp, ftp.port());
@@ -110,7 +111,7 @@ class KameletContentTest {
         }
         assertThat(outside).hasContent("private");
 
-        // A second file of the same name arrives between reading and deleting the first.
+        // A second file of the same name arrives between reading and moving the first.
         String first = "1".repeat(1_000);
         broker.command("topic", "config", source.name(), "--set", "max.message.bytes=500");
         upload(folder, "gr\\303\\266\\303\\237e", first);
@@ -121,7 +122,8 @@ class KameletContentTest {
         assertThat(records(broker, source, 2))
                 .extracting(it -> it.key() + "=" + it.value())
                 .containsExactly("größe=" + first, "größe=2");
-        Await.until("the deletions", () -> folder.toFile().list().length == 1);
+        Await.until("the moves", () -> folder.resolve(".done").toFile().list().length == 2);
+        assertThat(folder.toFile().list()).containsExactlyInAnyOrder(".done", "x");
 
         // An upload under the file's final name pauses for several polls.
         try (var upload = Files.newOutputStream(folder.resolve("slow"))) {
@@ -157,7 +159,7 @@ class KameletContentTest {
                         "errors.retry.delay.max.ms",
                         "500"));
         Map<String, String> source = new HashMap<>(sink);
-        source.putAll(Map.of("type", protocol + "-source", "topic", "back"));
+        source.putAll(Map.of("type", protocol + "-source", "topic", "back", "files.delete", "true"));
         broker.request("POST", "/topics", Map.of("name", "back", "partitions", 1));
         broker.request(
                 "POST", "/connectors", Map.of("name", "t", "plugin", HOST, "settings", source));

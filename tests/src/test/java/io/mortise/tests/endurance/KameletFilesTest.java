@@ -43,6 +43,68 @@ class KameletFilesTest {
     }
 
     @Test
+    void sftpKeepsAndReportsAStalledUpload() throws Exception {
+        try (var broker = new PackagedBroker(directory, List.of(route("sftp_source")));
+                var server = FileServerSystem.sftp(directory)) {
+            assertStalledUploadIsKeptAndReported(broker, server, "sftp");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void ftpKeepsAndReportsAStalledUpload() throws Exception {
+        try (var broker = new PackagedBroker(directory, List.of(route("ftp_source")));
+                var server = FileServerSystem.ftp(directory)) {
+            assertStalledUploadIsKeptAndReported(broker, server, "ftp");
+        }
+    }
+
+    private static void assertStalledUploadIsKeptAndReported(
+            PackagedBroker broker, FileServerSystem server, String protocol) throws Exception {
+        broker.install(HOST);
+        Map<String, String> source = new HashMap<>(server.prepareSource("in"));
+        source.putAll(Map.of("connectionHost", "127.0.0.1", "connectionPort", "" + server.port()));
+        source.putAll(Map.of("type", protocol + "-source", "directoryName", "in"));
+        source.putAll(Map.of("topic", "files", "files.settle.ms", "500"));
+        broker.request("POST", "/topics", Map.of("name", "files", "partitions", 1));
+        Path folder = server.folder.resolve("in");
+        Path done = folder.resolve(".done");
+        try (var upload = Files.newOutputStream(folder.resolve("day.csv"))) {
+            upload.write('a');
+            create(broker, "in", List.of(), source);
+            awaitWatchedFiles(broker, 1);
+            broker.crash();
+            upload.write('b');
+        }
+        awaitError(broker, "in", "has grown to 2 bytes after its first 1 were stored");
+
+        Files.move(done.toFile().listFiles()[0].toPath(), folder.resolve("day.csv"));
+        broker.command("connector", "restart", "in");
+        awaitFiles(broker, done, 1);
+        assertThat(broker.consume("files")).containsExactly("a", "ab");
+
+        // Removing the folder of the stored files is no failure.
+        Files.delete(done.toFile().listFiles()[0].toPath());
+        Files.delete(done);
+        awaitWatchedFiles(broker, 0);
+        upload(folder, "next.csv", "c");
+        awaitFiles(broker, done, 1);
+        assertThat(status(broker, "in").path("lastError").asText()).isEmpty();
+    }
+
+    private static void awaitWatchedFiles(PackagedBroker broker, int count) throws Exception {
+        await(
+                broker,
+                "in",
+                () ->
+                        broker.request("GET", "/connectors/in/positions", null)
+                                        .toString()
+                                        .split("moved in/", -1)
+                                        .length
+                                == count + 1);
+    }
+
+    @Test
     @Tag("deep")
     void ftpFilesAreSplitAndMoved() throws Exception {
         try (var broker = new PackagedBroker(directory, List.of(route("ftp_source")));

@@ -31,15 +31,23 @@ import java.util.regex.Pattern;
  *
  * <p>A file is claimed, which means renamed to a unique name, before it is read. Deleting or moving
  * it therefore cannot hit a newer file of the original name. A claimed file stays in the folder, so
- * the next start finds it if the task stops before the deletion.
+ * the next start finds it if the task stops before it has removed the file.
  *
  * <p>Neither protocol shows whether an upload has ended, and an upload continues into a renamed
  * file. A file is therefore taken only when it has not changed for a set time. If it changes while
- * it is being stored, it is not deleted, and is stored again when it has settled.
+ * it is being stored, it stays, and is stored again when it has settled. An upload may also resume
+ * after that, so by default a stored file is not deleted, but moved and watched by {@link
+ * MovedFiles}.
  */
 final class FileClaims implements Reflection.Methods {
     /** The exchange property with the {@link Claim}. */
     static final String CLAIM = "mortise.claim";
+
+    /** The name of the setting with which stored files are deleted instead of being moved. */
+    static final String DELETE = "files.delete";
+
+    /** The subfolder for stored files, unless {@link FileIntake#MOVE_TO} names a folder. */
+    static final String DEFAULT_TARGET = ".done";
 
     private static final String SUFFIX = ".mortise-";
     private static final Pattern CLAIMED = Pattern.compile("(?s)(.+)\\" + SUFFIX + "[0-9a-f]{16}");
@@ -62,7 +70,10 @@ final class FileClaims implements Reflection.Methods {
     private final FileRecords records;
     private final boolean splitsLines;
 
-    /** The value of {@link FileIntake#MOVE_TO}, which is empty if files are deleted. */
+    private final MovedFiles moved;
+    private final boolean deletes;
+
+    /** The value of {@link FileIntake#MOVE_TO}, which is empty by default. */
     private final String moveTo;
 
     private final Clock clock;
@@ -83,12 +94,15 @@ final class FileClaims implements Reflection.Methods {
             CompletableFuture<Exception> failure,
             PluginContext context,
             Settings settings,
-            FileRecords records) {
+            FileRecords records,
+            MovedFiles moved) {
         this.clock = context.clock();
         this.random = context.random();
         this.intake = new FileIntake(settings, clock, MAX_SIGHTINGS);
         this.records = records;
         this.splitsLines = FileRecords.splitsLines(settings);
+        this.moved = moved;
+        this.deletes = settings.flag(DELETE);
         this.moveTo = settings.text(FileIntake.MOVE_TO);
         this.failure = failure;
     }
@@ -135,7 +149,7 @@ final class FileClaims implements Reflection.Methods {
         call(operations, "connect", get(endpoint, "getConfiguration"), null);
         try {
             checkFolder(operations, endpoint);
-            if (!moveTo.isEmpty() && !failure.isDone()) {
+            if (!deletes && !failure.isDone()) {
                 createTarget(operations, endpoint);
             }
         } finally {
@@ -146,8 +160,8 @@ final class FileClaims implements Reflection.Methods {
     private void createTarget(Object operations, Object endpoint) throws Exception {
         String target = target(endpoint);
         String problem;
-        if (!(boolean) get(operations, "buildDirectory", target, target.startsWith("/"))) {
-            problem = "cannot be created: create it, or correct ";
+        if (!createFolder(operations, target)) {
+            problem = "cannot be created: create it, or name another one in ";
         } else if (resolve(operations, target).equals(resolve(operations, folder(endpoint)))) {
             problem = "is the folder that the source reads: correct ";
         } else {
@@ -158,8 +172,14 @@ final class FileClaims implements Reflection.Methods {
                         "the folder " + target + " " + problem + FileIntake.MOVE_TO));
     }
 
+    /** Returns true if the folder exists afterwards. */
+    private static boolean createFolder(Object operations, String path) throws Exception {
+        return (boolean) get(operations, "buildDirectory", path, path.startsWith("/"));
+    }
+
     private String target(Object endpoint) throws Exception {
-        return moveTo.startsWith("/") ? moveTo : folder(endpoint) + "/" + moveTo;
+        String target = moveTo.isEmpty() ? DEFAULT_TARGET : moveTo;
+        return target.startsWith("/") ? target : folder(endpoint) + "/" + target;
     }
 
     /** Returns the server's absolute name of a folder. Throws if that cannot be opened. */
@@ -172,16 +192,30 @@ final class FileClaims implements Reflection.Methods {
     }
 
     /**
-     * Returns Camel's {@code PollingConsumerPollStrategy}, which checks the folder again while the
-     * polls find nothing.
+     * Returns Camel's {@code PollingConsumerPollStrategy}, which checks the moved files after each
+     * poll, and the folder while the polls find nothing.
      */
     Reflection.Methods pollStrategy() {
         return (method, arguments) -> {
             if (method.equals("commit") && (int) arguments[2] == 0 && isFolderCheckDue()) {
                 checkFolder(requireNonNull(consumerOperations), arguments[1]);
             }
+            if (method.equals("commit") && !failure.isDone()) {
+                moved.check(it -> movedSize(requireNonNull(consumerOperations), arguments[1], it));
+            }
             return method.equals("begin"); // A failed poll is not repeated, but reported.
         };
+    }
+
+    /** Returns the size of a moved file, or -1 if it or its folder has been removed. */
+    private static long movedSize(Object operations, Object endpoint, String path)
+            throws Exception {
+        try {
+            return currentSize(operations, path.substring(0, path.lastIndexOf('/')), path);
+        } catch (RuntimeException missingFolder) {
+            call(operations, "listFiles", folder(endpoint)); // Throws if the cause is an outage.
+            return -1;
+        }
     }
 
     private boolean isFolderCheckDue() {
@@ -266,6 +300,12 @@ final class FileClaims implements Reflection.Methods {
     private static boolean hasListedSize(Object operations, Object endpoint, Object file)
             throws Exception {
         String path = (String) get(file, "getAbsoluteFilePath");
+        return currentSize(operations, folder(endpoint), path) == (long) get(file, "getFileLength");
+    }
+
+    /** Returns the size of a file of a folder, or -1 if it does not exist. */
+    private static long currentSize(Object operations, Object folder, String path)
+            throws Exception {
         String name = path.substring(path.lastIndexOf('/') + 1);
         long bytes;
         try {
@@ -274,9 +314,9 @@ final class FileClaims implements Reflection.Methods {
             bytes = -1;
         }
         if (bytes < 0) { // Some servers list only folders.
-            bytes = size(operations, folder(endpoint), name);
+            bytes = size(operations, folder, name);
         }
-        return bytes == (long) get(file, "getFileLength");
+        return bytes;
     }
 
     /** Returns the size of a file in the listing of a path, or -1 if it is not there. */
@@ -330,24 +370,32 @@ final class FileClaims implements Reflection.Methods {
         String path = (String) get(file, "getAbsoluteFilePath");
         String name = path.substring(path.lastIndexOf('/') + 1);
         boolean removed =
-                moveTo.isEmpty()
+                deletes
                         ? change(operations, "delete", path)
-                        : change(
+                        : move(
                                 operations,
-                                "rename",
+                                target(endpoint),
                                 path,
-                                freePath(operations, endpoint, original(name)));
+                                (long) get(file, "getFileLength"));
         if (removed && unfinished != null) {
             unfinished.remove(name);
         }
     }
 
-    /** Returns the path for a moved file. A rename would replace an existing file. */
-    private String freePath(Object operations, Object endpoint, String name) throws Exception {
-        String folder = target(endpoint) + "/";
-        return (boolean) get(operations, "existsFile", folder + name)
-                ? folder + FileIntake.alternativeName(name, random)
-                : folder + name;
+    private boolean move(Object operations, String folder, String path, long bytes)
+            throws Exception {
+        var _ = createFolder(operations, folder); // An operator may have removed it to free space.
+        String name = original(path.substring(path.lastIndexOf('/') + 1));
+        // A rename would replace an existing file. Looking for one lists the whole folder, which is
+        // too slow for the default folder, because nobody may ever empty that.
+        if (moveTo.isEmpty() || (boolean) get(operations, "existsFile", folder + "/" + name)) {
+            name = FileIntake.alternativeName(name, random);
+        }
+        if (!change(operations, "rename", path, folder + "/" + name)) {
+            return false;
+        }
+        moved.add(folder + "/" + name, bytes);
+        return true;
     }
 
     /** Renames or deletes a file. Returns false after it has reported a failure. */

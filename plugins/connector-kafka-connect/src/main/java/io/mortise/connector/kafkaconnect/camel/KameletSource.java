@@ -9,15 +9,18 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.connector.kafkaconnect.plugin.ConnectPlugin;
 import io.mortise.connector.kafkaconnect.task.Failures;
 import io.mortise.spi.connector.FileIntake;
+import io.mortise.spi.connector.InputGap;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
+import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.SourceTask.Skipped;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.plugin.PluginContext;
+import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +62,13 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         List<Setting> settings = new ArrayList<>(super.settings());
         settings.add(Setting.text(TOPIC, "the topic that receives the messages").need());
         if (readsFiles()) {
-            settings.addAll(FileIntake.settings("deleted"));
+            settings.addAll(FileIntake.settings("moved to " + FileClaims.DEFAULT_TARGET));
+            settings.add(
+                    Setting.flag(
+                                    FileClaims.DELETE,
+                                    "whether a stored file is deleted instead of being moved, which"
+                                            + " loses the rest of an upload that has stalled")
+                            .orElse("false"));
             settings.addAll(FileRecords.SETTINGS);
         }
         return settings;
@@ -72,6 +81,11 @@ final class KameletSource extends KameletConnector implements SourceConnector {
             faults.add(
                     new SettingFault(
                             FileIntake.MOVE_TO, "must not contain \\ * ? or a control character"));
+        }
+        if (settings.has(FileIntake.MOVE_TO) && settings.flag(FileClaims.DELETE)) {
+            faults.add(
+                    new SettingFault(
+                            FileClaims.DELETE, "cannot be combined with " + FileIntake.MOVE_TO));
         }
         return faults;
     }
@@ -93,6 +107,7 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         private final String topic;
         private final Settings settings;
         private final FileRecords files;
+        private final MovedFiles moved;
 
         /** Has at most one element for each consumer thread. */
         private final BlockingQueue<Delivery> deliveries = new LinkedBlockingQueue<>();
@@ -100,7 +115,8 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         private final CompletableFuture<Exception> failure = new CompletableFuture<>();
 
-        Receiver(Settings settings, Map<String, String> positions) {
+        Receiver(Settings settings, Clock clock, Map<String, String> positions) {
+            this.moved = new MovedFiles(clock, positions);
             this.settings = settings;
             this.topic = settings.text(TOPIC);
             this.files = new FileRecords(settings, topic, LinePosition.of(positions), this::store);
@@ -114,7 +130,7 @@ final class KameletSource extends KameletConnector implements SourceConnector {
             bind(beans, "exceptionListener", "jakarta.jms.ExceptionListener", this::report);
             bind(beans, "errorHandler", "org.springframework.util.ErrorHandler", this::refuse);
             if (readsFiles()) {
-                var claims = new FileClaims(failure, context, settings, files);
+                var claims = new FileClaims(failure, context, settings, files, moved);
                 String prefix = "org.apache.camel.component.file.";
                 Class<?> filter = Reflection.type(plugin, prefix + "GenericFileFilter");
                 beans.put("fileSelection", Reflection.implement(filter, claims.filter()));
@@ -123,7 +139,7 @@ final class KameletSource extends KameletConnector implements SourceConnector {
                 beans.put("fileClaims", Reflection.implement(strategy, claims));
                 Class<?> polls =
                         Reflection.type(plugin, "org.apache.camel.spi.PollingConsumerPollStrategy");
-                beans.put("folderCheck", Reflection.implement(polls, claims.pollStrategy()));
+                beans.put("pollChecks", Reflection.implement(polls, claims.pollStrategy()));
             }
             return beans;
         }
@@ -210,6 +226,7 @@ final class KameletSource extends KameletConnector implements SourceConnector {
         private @Nullable Receiver receiver;
         private @Nullable CamelRoute route;
         private @Nullable Delivery polled;
+        private List<String> removedPartitions = List.of();
 
         Task(TaskContext context) {
             this.context = context;
@@ -217,7 +234,7 @@ final class KameletSource extends KameletConnector implements SourceConnector {
 
         @Override
         public void start(Map<String, String> positions) throws Exception {
-            receiver = new Receiver(context.settings(), positions);
+            receiver = new Receiver(context.settings(), context.plugin().clock(), positions);
             polled = null;
             route = new CamelRoute(plugin);
             route.start(kamelet, context.settings(), receiver.beans(context.plugin()));
@@ -232,8 +249,29 @@ final class KameletSource extends KameletConnector implements SourceConnector {
             if (current.failure.isDone()) {
                 throw current.failure.get();
             }
-            polled = current.deliveries.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            // The broker stores the positions of moved files only after an empty poll.
+            polled =
+                    current.moved.hasOverdueChanges()
+                            ? null
+                            : current.deliveries.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
             return polled == null ? List.of() : polled.records();
+        }
+
+        @Override
+        public List<InputGap> gaps() {
+            return requireNonNull(receiver).moved.takeGaps();
+        }
+
+        @Override
+        public List<SourcePosition> positions() {
+            MovedFiles.Changes changes = requireNonNull(receiver).moved.takeChanges();
+            removedPartitions = changes.removed();
+            return changes.stored();
+        }
+
+        @Override
+        public List<String> removedPartitions() {
+            return removedPartitions;
         }
 
         @Override

@@ -174,6 +174,7 @@ camel-sftp:
       streamDownload: true
       filter: '#bean:fileSelection'
       processStrategy: '#bean:fileClaims'
+      pollStrategy: '#bean:pollChecks'
       autoCreate: false
       onCompletionExceptionHandler: '#bean:exceptionHandler'
       idempotent: false
@@ -220,7 +221,7 @@ camel-ftp:
       streamDownload: '#bean:splitsLines'
       filter: '#bean:fileSelection'
       processStrategy: '#bean:fileClaims'
-      pollStrategy: '#bean:folderCheck'
+      pollStrategy: '#bean:pollChecks'
       autoCreate: false
       onCompletionExceptionHandler: '#bean:exceptionHandler'
       idempotent: false

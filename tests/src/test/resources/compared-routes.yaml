@@ -160,6 +160,8 @@
     invalid:
       - '{"id": -2, "text": "no price"}'
       - '{"id": -3, "price": 1, "text": "\ud83d"}'
+      - '{"id": -4.5, "price": 1, "text": "fraction"}'
+      - '{"id": -6, "price": 1.00005, "text": "five digits"}'
       # Only the server or its driver knows that this is too large.
       - '{"id": 18446744073709551617, "price": 1, "text": "overflow"}'
 

@@ -159,7 +159,8 @@ class KameletContentTest {
                         "errors.retry.delay.max.ms",
                         "500"));
         Map<String, String> source = new HashMap<>(sink);
-        source.putAll(Map.of("type", protocol + "-source", "topic", "back", "files.delete", "true"));
+        source.putAll(
+                Map.of("type", protocol + "-source", "topic", "back", "files.delete", "true"));
         broker.request("POST", "/topics", Map.of("name", "back", "partitions", 1));
         broker.request(
                 "POST", "/connectors", Map.of("name", "t", "plugin", HOST, "settings", source));
@@ -312,13 +313,15 @@ class KameletContentTest {
                             row.formatted(1) + "\n" + row.formatted(2),
                             "{\"id\": 3}",
                             row.formatted(4),
+                            row.formatted(1.5),
+                            "{\"id\": 6, \"d\": 1.255, \"f\": 1}",
                             "{\"id\": 5, \"d\": 1e3, \"f\": 1.5e-9}",
                             row.formatted("\"refused by the server\"")));
             assertThatThrownBy(() -> createSink(broker, server, "':@id'"))
                     .hasMessageContaining("query");
             createSink(broker, server, "'a@b.c'");
             awaitStatus(broker, "five attempts", it -> it.path("attempts").asInt() >= 5);
-            assertThat(status(broker).path("rejected").asInt()).isEqualTo(2);
+            assertThat(status(broker).path("rejected").asInt()).isEqualTo(4);
 
             // A later row shows that the server refuses only the last one.
             broker.produce("t", List.of(row.formatted(7)));
@@ -336,7 +339,7 @@ class KameletContentTest {
                             "4 12345678901234567.89 0.1 a@b.c",
                             "5 1000.00 1.5E-9 a@b.c",
                             "7 12345678901234567.89 0.1 a@b.c");
-            assertThat(status(broker).path("rejected").asInt()).isEqualTo(3);
+            assertThat(status(broker).path("rejected").asInt()).isEqualTo(5);
         }
     }
 

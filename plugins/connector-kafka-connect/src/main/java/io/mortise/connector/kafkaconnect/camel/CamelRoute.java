@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +97,27 @@ final class CamelRoute implements AutoCloseable {
     void requireEventBus(String name) throws Exception {
         Object camel = Objects.requireNonNull(context, "not started");
         run(() -> EventBus.describe(plugin, camel, name));
+    }
+
+    /** Reads the columns of a table through the data source of a SQL sink. */
+    List<FractionCheck.Column> describe(String table) throws Exception {
+        List<FractionCheck.Column> columns = new ArrayList<>();
+        run(
+                () -> {
+                    try (Connection connection = (Connection) get(dataSource(), "getConnection")) {
+                        return columns.addAll(FractionCheck.describe(connection, table));
+                    }
+                });
+        return columns;
+    }
+
+    private Object dataSource() throws Exception {
+        Class<?> sql = type(plugin, "org.apache.camel.component.sql.SqlEndpoint");
+        var endpoints =
+                (Collection<?>) get(Objects.requireNonNull(context, "not started"), "getEndpoints");
+        return get(
+                endpoints.stream().filter(sql::isInstance).findFirst().orElseThrow(),
+                "getDataSource");
     }
 
     /** Calls Camel. Every exception is retriable, because no list could name all outages. */

@@ -76,11 +76,24 @@ final class KameletSink extends KameletConnector implements SinkConnector {
     private final class Task implements SinkTask, RecordTarget {
         private final TaskContext context;
         private final RecordWriter writer;
+
+        /** Null unless the Kamelet runs a SQL query. */
+        private final @Nullable FractionCheck fractions;
+
         private @Nullable CamelRoute route;
 
         Task(TaskContext context) {
             this.context = context;
             this.writer = new RecordWriter(context.settings(), this);
+            this.fractions =
+                    kamelet.review("body").asText().equals("row")
+                            ? fractionCheck(context.settings())
+                            : null;
+        }
+
+        private FractionCheck fractionCheck(Settings settings) {
+            var query = new QueryTargets(settings.text("query"));
+            return new FractionCheck(query, () -> requireNonNull(route).describe(query.table()));
         }
 
         @Override
@@ -105,6 +118,9 @@ final class KameletSink extends KameletConnector implements SinkConnector {
 
         @Override
         public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+            if (fractions != null) {
+                fractions.beginBatch();
+            }
             // No position advances unless the bus still exists after the records were sent.
             try {
                 writer.write(records, rejections);
@@ -132,23 +148,15 @@ final class KameletSink extends KameletConnector implements SinkConnector {
 
         @Override
         public @Nullable Refusal send(List<Part> parts) throws Exception {
-            try {
-                String why = send(parts.getFirst().record(), parts.getFirst().bytes());
-                return why == null ? null : new Refusal(why, true);
-            } catch (RetriableException failed) {
-                if (isAboutConnection(failed)) {
-                    throw failed;
-                }
-                return new Refusal(String.valueOf(failed.getMessage()), false);
-            }
+            return send(parts.getFirst().record(), parts.getFirst().bytes());
         }
 
-        /** Returns why the record can never be sent, or null if it was sent. */
-        private @Nullable String send(SinkRecord record, byte[] value) throws Exception {
+        /** Returns why the record was not sent, or null if it was. */
+        private @Nullable Refusal send(SinkRecord record, byte[] value) throws Exception {
             String form = kamelet.review("body").asText("bytes");
             String text = form.equals("bytes") ? null : text(value);
             if (text == null && !form.endsWith("bytes")) {
-                return "the value is not UTF-8";
+                return new Refusal("the value is not UTF-8", true);
             }
             Object body = text == null ? value : text;
             Map<String, Object> headers = new HashMap<>();
@@ -164,9 +172,15 @@ final class KameletSink extends KameletConnector implements SinkConnector {
                     JSON.readValue(text, Object.class);
                 }
             } catch (JsonProcessingException notJson) {
-                return "the value is not one JSON value: " + notJson.getOriginalMessage();
+                return new Refusal(
+                        "the value is not one JSON value: " + notJson.getOriginalMessage(), true);
             } catch (IllegalArgumentException notARow) {
-                return notARow.getMessage();
+                return new Refusal(String.valueOf(notARow.getMessage()), true);
+            }
+            // A failure to describe the table is retried, and never rejects the record.
+            String rounded = fractions == null ? null : fractions.refusal((Map<?, ?>) body);
+            if (rounded != null) {
+                return new Refusal(rounded, true);
             }
             String idHeader = kamelet.review("idHeader").asText();
             if (!idHeader.isEmpty()) {
@@ -177,10 +191,11 @@ final class KameletSink extends KameletConnector implements SinkConnector {
                 return null;
             } catch (RetriableException failed) {
                 String cause = requireNonNull(failed.getCause()).getClass().getSimpleName();
-                if (cause.matches(kamelet.review("rejects").asText("-"))) {
-                    return failed.getMessage();
+                boolean isInvalid = cause.matches(kamelet.review("rejects").asText("-"));
+                if (!isInvalid && isAboutConnection(failed)) {
+                    throw failed;
                 }
-                throw failed;
+                return new Refusal(String.valueOf(failed.getMessage()), isInvalid);
             }
         }
 

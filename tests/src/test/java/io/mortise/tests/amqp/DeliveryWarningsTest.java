@@ -132,21 +132,6 @@ class DeliveryWarningsTest {
         }
     }
 
-    @Test
-    void bindingsThatCanMissMessagesAreReported() throws Exception {
-        declare("wildcard", Map.of());
-        for (String exchange : List.of("first", "second")) {
-            channel.exchangeDeclare(
-                    exchange, "x-delayed-message", true, false, Map.of("x-delayed-type", "topic"));
-            channel.queueBind("wildcard", exchange, "plant.#.temp");
-        }
-        channel.exchangeBind("second", "amq.fanout", "");
-        assertThat(warningsWith("not when they are due"))
-                .singleElement()
-                .asString()
-                .contains("'second'");
-    }
-
     private void declare(String queue, Map<String, Object> arguments) throws IOException {
         channel.queueDeclare(queue, true, false, false, arguments);
     }

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -224,6 +227,63 @@ class TimersTest {
         consume(after);
         assertThat(deliveries.take().getProperties().getHeaders()).containsEntry("x-delay", -300L);
         passWithoutDelivery(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"amq.fanout", "amq.topic", "MQTT"})
+    void aDelayedExchangeBehindAnotherRoutesWhenAMessageIsDue(String entrance) throws Exception {
+        String exchange = entrance.equals("MQTT") ? "amq.topic" : entrance;
+        channel.exchangeDeclare(
+                "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "topic"));
+        channel.exchangeBind("later", exchange, "#");
+        for (String queue : List.of("immediate", "unbound", "bound")) {
+            channel.queueDeclare(queue, true, false, false, null);
+        }
+        consume("immediate");
+        consume("bound");
+        channel.queueBind("immediate", exchange, "#");
+        channel.queueBind("unbound", "later", "#");
+
+        if (entrance.equals("MQTT")) {
+            publishByMqtt("plant/temp", "700");
+        } else {
+            publish(exchange, "plant.temp", "late", Map.of("x-delay", 700));
+        }
+        assertThat(delayOf(deliveries.take())).isEqualTo("700");
+        channel.queueUnbind("unbound", "later", "#");
+        channel.queueBind("bound", "later", "plant.*");
+        channel.exchangeUnbind("later", exchange, "#");
+        passWithoutDelivery(699);
+        advance(50);
+
+        Await.until("the delayed message", () -> !deliveries.isEmpty());
+        Delivery late = deliveries.take();
+        assertThat(late.getEnvelope().getExchange()).isEqualTo(exchange);
+        assertThat(late.getEnvelope().getRoutingKey()).isEqualTo("plant.temp");
+        assertThat(delayOf(late)).isEqualTo("-700");
+        passWithoutDelivery(100);
+        assertThat(channel.messageCount("unbound")).isZero();
+    }
+
+    private static String delayOf(Delivery delivery) {
+        return String.valueOf(delivery.getProperties().getHeaders().get("x-delay"));
+    }
+
+    private void publishByMqtt(String topic, String delayMillis) {
+        Mqtt5BlockingClient device =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.broker().port("mqtt"))
+                        .buildBlocking();
+        device.connect();
+        device.publishWith()
+                .topic(topic)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .userProperties()
+                .add("x-delay", delayMillis)
+                .applyUserProperties()
+                .send();
+        device.disconnect();
     }
 
     private void advance(long millis) {

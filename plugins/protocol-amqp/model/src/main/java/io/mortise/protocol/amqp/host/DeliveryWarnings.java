@@ -5,8 +5,6 @@ package io.mortise.protocol.amqp.host;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.routing.Binding;
-import io.mortise.protocol.amqp.routing.Exchange;
-import io.mortise.protocol.amqp.routing.ExchangeType;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -189,17 +187,6 @@ public final class DeliveryWarnings {
                     + " topic";
         if (isFirst(message, queue)) {
             LOG.warn(message, printable(queue), host, printable(reason));
-        }
-    }
-
-    /** Called for the destination of a new binding between exchanges. */
-    void boundTo(Exchange destination) {
-        if (destination.type() == ExchangeType.DELAYED_MESSAGE) {
-            warn(
-                    "Delayed exchange '{}' in vhost '{}' is bound to another exchange. Its bindings"
-                            + " apply to the messages of that exchange when they are published, not"
-                            + " when they are due",
-                    destination.name());
         }
     }
 

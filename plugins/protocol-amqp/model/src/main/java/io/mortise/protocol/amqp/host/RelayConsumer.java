@@ -6,7 +6,6 @@ package io.mortise.protocol.amqp.host;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.protocol.amqp.mapping.Addresses;
-import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.mapping.RelayedCopy;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Remedy;
@@ -28,13 +27,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 /**
  * Copies the messages of the {@link RelayQueue} to the queues and streams that do not read them
@@ -127,6 +127,7 @@ final class RelayConsumer implements QueueListener {
     private static final class Original {
         private final long tag;
         private final long sequence;
+        private final CopyPlan plan;
         private final int reservedNoteBytes;
 
         /** The note that the queue has, or null. */
@@ -137,16 +138,22 @@ final class RelayConsumer implements QueueListener {
 
         private int openCopies;
 
-        Original(long tag, long sequence, int reservedNoteBytes, @Nullable CopyPlan noted) {
+        Original(
+                long tag,
+                long sequence,
+                CopyPlan plan,
+                int reservedNoteBytes,
+                @Nullable CopyPlan noted) {
             this.tag = tag;
             this.sequence = sequence;
+            this.plan = plan;
             this.reservedNoteBytes = reservedNoteBytes;
             this.noted = noted;
         }
     }
 
-    /** A copy for one queue. It owns one reference to the payload, for a further attempt. */
-    private record Copy(Original original, String queue, long dueMillis, Message message) {
+    /** A copy for one target. It owns one reference to the payload, for a further attempt. */
+    private record Copy(Original original, String target, Message message) {
         void release() {
             message.payload().release();
         }
@@ -189,14 +196,14 @@ final class RelayConsumer implements QueueListener {
         CopyPlan noted = note == null ? null : CopyPlan.fromNote(note);
         RelayRouter.Result route =
                 noted == null ? router.route(message) : new RelayRouter.Result(noted);
-        CopyPlan plan = noted == null ? route.plan() : noted.filter(it -> host.queue(it) != null);
+        CopyPlan plan = noted == null ? route.plan() : noted.filter(router::exists);
         List<Header> headers = plan.isEmpty() ? List.of() : RelayedCopy.headers(message);
         CopyPlan atRisk =
                 plan.filter(
                         it -> blocked.containsKey(it) || mayRefuse(it, message.payload(), headers));
         int needed = atRisk.isEmpty() ? 0 : atRisk.toNote().length;
         if (noted == null
-                && atRisk.queues().stream().anyMatch(blocked::containsKey)
+                && atRisk.targets().stream().anyMatch(blocked::containsKey)
                 && !hasRoom(needed)) {
             return false;
         }
@@ -205,15 +212,16 @@ final class RelayConsumer implements QueueListener {
                 new Original(
                         delivery.tag(),
                         ++accepted,
+                        plan,
                         needed == 0 ? 0 : needed + NOTE_OVERHEAD_BYTES,
                         noted);
         noteBytes += original.reservedNoteBytes;
-        for (String queue : plan.queues()) {
-            Copy copy = copy(original, queue, plan.dueMillis(queue), message, headers);
-            if (blocked.containsKey(queue)) {
+        for (String target : plan.targets()) {
+            Copy copy = copy(original, target, message, headers);
+            if (blocked.containsKey(target)) {
                 original.waiting.add(copy);
             } else {
-                awaitsCopies |= atRisk.queues().contains(queue);
+                awaitsCopies |= atRisk.targets().contains(target);
                 original.openCopies++;
                 append(copy, refusal -> appended(copy, refusal));
             }
@@ -236,9 +244,9 @@ final class RelayConsumer implements QueueListener {
         return bytes <= MAX_NOTE_BYTES && noteBytes + bytes <= MAX_TOTAL_NOTE_BYTES;
     }
 
-    /** Returns false if the current settings of a queue's topic allow a borrowed payload. */
-    private boolean mayRefuse(String queue, ByteBuf payload, List<Header> headers) {
-        String name = Addresses.topicOfShared(host.addressOf(queue).toString());
+    /** Returns false if the current settings of a target's topic allow a borrowed payload. */
+    private boolean mayRefuse(String target, ByteBuf payload, List<Header> headers) {
+        String name = Addresses.topicOfShared(router.addressOf(target).toString());
         Topic topic = context.broker().topics().find(host.tenant(), name);
         return topic == null
                 || payload.readableBytes() > Integer.parseInt(topic.config("max.message.bytes"))
@@ -246,20 +254,16 @@ final class RelayConsumer implements QueueListener {
     }
 
     private Copy copy(
-            Original original,
-            String queue,
-            long dueMillis,
-            StoredMessage message,
-            List<Header> headers) {
+            Original original, String target, StoredMessage message, List<Header> headers) {
         var copy =
                 new Message(
-                        host.addressOf(queue),
+                        router.addressOf(target),
                         message.payload().retainedDuplicate(),
-                        dueMillis > 0 ? Delay.due(headers, dueMillis) : headers,
+                        RelayRouter.headers(original.plan, target, headers),
                         (byte) 1,
                         false,
                         message.remainingExpirySeconds());
-        return new Copy(original, queue, dueMillis, copy);
+        return new Copy(original, target, copy);
     }
 
     private void append(Copy copy, PublishCallback outcome) {
@@ -284,7 +288,7 @@ final class RelayConsumer implements QueueListener {
     }
 
     private void appended(Copy copy, @Nullable Refusal refusal) {
-        if (refusal == null || host.queue(copy.queue()) == null) {
+        if (refusal == null || !router.exists(copy.target())) {
             copy.release();
             finish(copy.original());
             return;
@@ -292,7 +296,7 @@ final class RelayConsumer implements QueueListener {
         events.refused();
         awaitsCopies = true;
         if (refusal.reason().remedy() == Remedy.FIX_REQUEST) {
-            host.warnings().copyRefused(copy.queue(), refusal.message());
+            host.warnings().copyRefused(copy.target(), refusal.message());
             copy.original().waiting.add(copy);
             finish(copy.original());
         } else {
@@ -342,17 +346,17 @@ final class RelayConsumer implements QueueListener {
 
     /** Holds a message and blocks the targets that lack it. Returns false if there is no room. */
     private boolean hold(Original original) {
-        Map<String, Long> missing = new LinkedHashMap<>();
-        original.waiting.forEach(it -> missing.put(it.queue(), it.dueMillis()));
-        var plan = new CopyPlan(missing);
-        if (!blocked.keySet().containsAll(plan.queues()) && probeBytes() > MAX_PROBE_BYTES) {
+        Set<String> missing =
+                original.waiting.stream().map(Copy::target).collect(Collectors.toSet());
+        CopyPlan plan = original.plan.filter(missing::contains);
+        if (!blocked.keySet().containsAll(plan.targets()) && probeBytes() > MAX_PROBE_BYTES) {
             return false;
         }
         if (!plan.equals(original.noted) && !consumer.setNote(original.tag, plan.toNote())) {
             return false;
         }
         original.noted = plan;
-        original.waiting.forEach(it -> blocked.merge(it.queue(), it, RelayConsumer::keepEarlier));
+        original.waiting.forEach(it -> blocked.merge(it.target(), it, RelayConsumer::keepEarlier));
         original.waiting.clear();
         consumer.prefetch(PREFETCH + ++heldCount);
         scheduleProbe();
@@ -398,7 +402,7 @@ final class RelayConsumer implements QueueListener {
                             scheduleProbe();
                         }
                     };
-            if (host.queue(copy.queue()) == null) {
+            if (!router.exists(copy.target())) {
                 outcome.completed(null);
             } else {
                 append(copy, outcome);
@@ -413,7 +417,7 @@ final class RelayConsumer implements QueueListener {
             return;
         }
         Original original = copy.original();
-        CopyPlan rest = requireNonNull(original.noted).filter(it -> !it.equals(copy.queue()));
+        CopyPlan rest = requireNonNull(original.noted).filter(it -> !it.equals(copy.target()));
         original.noted = rest;
         if (rest.isEmpty()) {
             consumer.acknowledge(original.tag);

@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueFilter;
@@ -39,7 +40,8 @@ import java.util.stream.Stream;
  * address if {@code amq.topic} has an alternate exchange. It exists while it has a filter or a
  * message.
  *
- * <p>The queue also reads each delayed exchange, whose messages are routed when they are due.
+ * <p>The queue also reads each delayed exchange, whose messages are routed when they are due. Those
+ * that reach a delayed exchange through another exchange wait at {@link Addresses#DEFERRED}.
  *
  * <p>The state is confined to the lane of the publisher. Methods may be called from any thread
  * unless they say otherwise.
@@ -49,6 +51,9 @@ final class RelayQueue implements RelayConsumer.Events {
     private static final String NAME = QueueSpec.HIDDEN_PREFIX + "amq.topic";
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final QueueFilter DEFERRED =
+            new QueueFilter(new AddressFilter(Addresses.DEFERRED.toString()));
 
     /** Stands for the alternate exchange, which may get any message. It is in no routing table. */
     private static final Binding ALTERNATE =
@@ -67,7 +72,7 @@ final class RelayQueue implements RelayConsumer.Events {
     private final Map<QueueFilter, Set<Binding>> bindingsByFilter = new HashMap<>();
     private final Map<String, Exchange> delayedExchanges = new HashMap<>();
 
-    /** The delayed exchanges whose filter the queue has. May be read by any thread. */
+    /** The delayed exchanges whose filters the queue has. May be read by any thread. */
     private final Set<String> readExchanges = ConcurrentHashMap.newKeySet();
 
     /** Completes when all requested changes of the broker's queue have ended. It never fails. */
@@ -126,7 +131,7 @@ final class RelayQueue implements RelayConsumer.Events {
         for (Exchange exchange : host.table().exchanges()) {
             if (isDelayed(exchange)) {
                 followExchange(exchange.name());
-                if (existing.contains(filter(exchange))) {
+                if (existing.contains(filter(exchange)) && existing.contains(DEFERRED)) {
                     readExchanges.add(exchange.name());
                 }
             }
@@ -209,9 +214,11 @@ final class RelayQueue implements RelayConsumer.Events {
         return alternateFollowed;
     }
 
-    /** Returns true if the relay routes the messages of a delayed exchange when they are due. */
-    boolean reads(String exchange) {
-        return readExchanges.contains(exchange);
+    /**
+     * Returns a view of the delayed exchanges whose messages the relay routes when they are due.
+     */
+    Set<String> readExchanges() {
+        return readExchanges;
     }
 
     /** Completes when a new exchange may be used. It never fails. */
@@ -238,10 +245,12 @@ final class RelayQueue implements RelayConsumer.Events {
             delayedExchanges.remove(name);
             readExchanges.remove(name);
             untrack(allOf(former), filter(former));
+            untrack(allOf(former), DEFERRED);
         }
         if (current != null && isDelayed(current) && !readExchanges.contains(name)) {
             delayedExchanges.put(name, current);
             track(allOf(current), filter(current));
+            track(allOf(current), DEFERRED);
             enqueue(() -> read(current));
         }
     }
@@ -252,7 +261,9 @@ final class RelayQueue implements RelayConsumer.Events {
         }
         Executor lane = publisher.lane();
         return host.createTopic(exchange, lane)
+                .thenCompose(_ -> host.createTopic(VirtualHost.DEFAULT_EXCHANGE, lane))
                 .thenComposeAsync(_ -> apply(filter(exchange)), lane)
+                .thenComposeAsync(_ -> apply(DEFERRED), lane)
                 .thenRunAsync(
                         () -> {
                             if (exchange.equals(delayedExchanges.get(exchange.name()))) {

@@ -46,6 +46,7 @@ import java.util.stream.Stream;
  * @param delayed the addresses for delivery after the message's delay
  * @param deferred whether the only address is that of a delayed exchange, whose bindings apply when
  *     the message is due
+ * @param deferral the delayed exchanges behind the first one, which need one further append
  * @param remembering the exchanges that keep the message for queues that are bound later
  * @param queues the queues that receive the message; if there are none, other protocols may still
  *     receive it
@@ -65,6 +66,7 @@ public record Targets(
         boolean chosen,
         List<Address> delayed,
         boolean deferred,
+        Deferral deferral,
         List<Route.History> remembering,
         Set<String> queues,
         List<DeclaredQueue> bounded,
@@ -84,7 +86,9 @@ public record Targets(
     public static Targets find(
             VirtualHost host, Exchange exchange, RoutingKeys keys, BasicProperties properties) {
         String key = keys.all().getFirst();
-        Route route = host.route(exchange.name(), key, keys.more(), properties);
+        Route route = host.routeUntilDelay(exchange.name(), key, keys.more(), properties);
+        Deferral deferral = Deferral.behind(route, host, keys, properties);
+        Set<String> queues = deferral.addQueuesTo(route.queues());
         Address shared = Addresses.of(exchange, key);
         List<Address> addresses = new ArrayList<>();
         List<Address> delayed = new ArrayList<>(0);
@@ -96,7 +100,7 @@ public record Targets(
                 delays
                         && shared != null
                         && Delay.millis(properties) > 0
-                        && host.keeper().relay().reads(exchange.name());
+                        && host.keeper().relay().readExchanges().contains(exchange.name());
         // A queue may be bound before a delayed message is due.
         boolean isRead =
                 exchange.name().equals(Exchange.AMQ_TOPIC)
@@ -105,12 +109,12 @@ public record Targets(
                                 && route.queues().isEmpty()
                                 && exchange.matching() != ExchangeType.HEADERS);
         Set<String> unserved = new LinkedHashSet<>();
-        for (String name : route.queues()) {
+        for (String name : queues) {
             if (deferred || (shared != null && host.reads(name, route))) {
                 isRead = true;
             } else if (route.delayed().contains(name)) {
                 delayed.add(host.addressOf(name));
-            } else {
+            } else if (route.queues().contains(name)) {
                 unserved.add(name);
             }
             DeclaredQueue queue = host.queue(name);
@@ -133,8 +137,9 @@ public record Targets(
         }
         unserved.forEach(name -> addresses.add(host.addressOf(name)));
         boolean copiesOfTopic =
-                route.viaAmqTopic()
+                (route.viaAmqTopic() || deferral.viaAmqTopic())
                         && (deferred
+                                || !deferral.isEmpty()
                                 || !addresses.isEmpty()
                                 || !delayed.isEmpty()
                                 || !bounded.isEmpty()
@@ -147,8 +152,9 @@ public record Targets(
                 shared != null && exchange.name().equals(Exchange.AMQ_TOPIC),
                 List.copyOf(delayed),
                 deferred,
+                deferral,
                 route.remembering(),
-                route.queues(),
+                queues,
                 List.copyOf(bounded),
                 List.copyOf(mortal),
                 List.of(),
@@ -174,7 +180,8 @@ public record Targets(
 
     /** Returns the topics to which the message is appended. */
     List<String> topics() {
-        return Stream.concat(addresses.stream(), delayed.stream())
+        return Stream.of(addresses, delayed, deferralAddresses())
+                .flatMap(List::stream)
                 .map(it -> Addresses.topicOfShared(it.toString()))
                 .distinct()
                 .toList();
@@ -182,7 +189,16 @@ public record Targets(
 
     /** Returns the number of appends. */
     public int count() {
-        return addresses.size() + delayed.size();
+        return addresses.size() + delayed.size() + (deferral.isEmpty() ? 0 : 1);
+    }
+
+    /** Returns true if the message passes a delayed exchange. */
+    public boolean mayBeDelayed() {
+        return !delayed.isEmpty() || !deferral.isEmpty();
+    }
+
+    private List<Address> deferralAddresses() {
+        return deferral.isEmpty() ? List.of() : List.of(Addresses.DEFERRED);
     }
 
     /** Returns these targets with the queues that are full now moved to {@link #refusing}. */
@@ -206,6 +222,7 @@ public record Targets(
                 chosen,
                 delayed.stream().filter(needed).toList(),
                 deferred,
+                left.isEmpty() ? Deferral.NONE : deferral,
                 remembering,
                 left,
                 bounded.stream().filter(it -> left.contains(it.name())).toList(),
@@ -231,7 +248,7 @@ public record Targets(
     /**
      * Returns these targets without the excluded queues. If any are excluded, each remaining queue
      * gets its own append, so no other reader sees the message, and if any target was delayed, all
-     * are.
+     * are. The {@link #deferral} stays, because the relay finds cycles itself.
      */
     Targets without(Set<String> excluded, VirtualHost host) {
         return excluded.isEmpty() ? this : asCopies(excluded, host);
@@ -240,13 +257,18 @@ public record Targets(
     /** Like {@link #without}, but gives each queue its own append even if none is excluded. */
     public Targets asCopies(Set<String> excluded, VirtualHost host) {
         List<String> left = queues.stream().filter(it -> !excluded.contains(it)).toList();
-        List<Address> to = left.stream().map(host::addressOf).toList();
+        List<Address> to =
+                left.stream()
+                        .filter(it -> !deferral.queues().contains(it))
+                        .map(host::addressOf)
+                        .toList();
         boolean delays = !delayed.isEmpty();
         return new Targets(
                 delays ? List.of() : to,
                 false,
                 delays ? to : List.of(),
                 false,
+                deferral,
                 remembering,
                 Set.copyOf(left),
                 bounded.stream().filter(it -> !excluded.contains(it.name())).toList(),
@@ -275,13 +297,12 @@ public record Targets(
             PublishCallback outcome) {
         List<Header> headers = headers(properties, keys);
         append(publisher, addresses, chosen, headers, body, outcome);
-        if (delayed.isEmpty()) {
+        if (!mayBeDelayed()) {
             return;
         }
         long millis = Delay.millis(properties);
-        if (millis
-                > 0) { // Append now, so that the message is as durable as any other. Queues hold it
-            // back.
+        if (millis > 0) {
+            // Append now, so that the message is as durable as any other. Queues hold it back.
             BasicProperties over = Delay.over(properties, millis);
             headers = Delay.due(headers(over, keys), clock.wallMillis() + millis);
         }
@@ -292,6 +313,16 @@ public record Targets(
                 addresses.isEmpty() ? headers : ofCopy(headers),
                 body,
                 outcome);
+        if (!deferral.isEmpty()) {
+            List<Header> marked = new ArrayList<>(count() == 1 ? headers : ofCopy(headers));
+            marked.add(deferredRouting());
+            append(publisher, deferralAddresses(), false, marked, body, outcome);
+        }
+    }
+
+    private Header deferredRouting() {
+        List<String> full = refusing.stream().map(DeclaredQueue::name).toList();
+        return new DeferredRouting(copiesOfTopic, full, deferral.exchanges()).header();
     }
 
     private List<Header> headers(BasicProperties properties, @Nullable RoutingKeys keys) {
@@ -306,9 +337,8 @@ public record Targets(
             }
         }
         if (deferred) {
-            List<String> full = refusing.stream().map(DeclaredQueue::name).toList();
             headers = new ArrayList<>(headers);
-            headers.add(new DeferredRouting(copiesOfTopic, full).header());
+            headers.add(deferredRouting());
         }
         return keys == null ? headers : keys.addTo(headers);
     }

@@ -1,6 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
+import java.util.Set;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.BasicProperties;
@@ -8,6 +9,7 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.host.HostLimits.Kind;
 import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.mapping.InboundMapping;
 import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
@@ -556,11 +558,6 @@ public final class VirtualHost {
                         return CompletableFuture.failedFuture(refusal);
                     }
                     DeclaredQueue queue = binding.toQueue() ? queue(binding.destination()) : null;
-                    Exchange destination =
-                            binding.toQueue() ? null : table.exchange(binding.destination());
-                    if (destination != null) {
-                        warnings.boundTo(destination);
-                    }
                     Supplier<CompletionStage<Void>> adding =
                             () ->
                                     keeper.relay()
@@ -739,6 +736,20 @@ public final class VirtualHost {
             }
         }
         return route;
+    }
+
+    /**
+     * Like {@link #route}, but the route of a message with a delay ends at the delayed exchanges
+     * behind the first exchange. The relay continues it when the message is due.
+     */
+    Route routeUntilDelay(
+            String exchange, String routingKey, List<String> more, BasicProperties properties) {
+        Set<String> delayed = keeper.relay().readExchanges();
+        return delayed.isEmpty()
+                        || exchange.equals(Exchange.DEFAULT)
+                        || Delay.millis(properties) == 0
+                ? route(exchange, routingKey, more, properties)
+                : table.routeUntil(delayed, exchange, routingKey, more, properties);
     }
 
     /**

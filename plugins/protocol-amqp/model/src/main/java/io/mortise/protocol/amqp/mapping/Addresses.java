@@ -44,6 +44,13 @@ public final class Addresses {
     /** The topic of all exchanges that have none of their own. */
     public static final String TRANSIENT_TOPIC = "amq.transient";
 
+    /**
+     * The address of the messages that wait for a delayed exchange behind another exchange. It is
+     * in the topic of copies, which denials protect. It has three levels, so that no queue reads
+     * it.
+     */
+    public static final Address DEFERRED = Address.of(DEFAULT_TOPIC + "/amq.delayed/messages");
+
     static final String EXCHANGE_PREFIX = "amq.exchange.";
     private static final String STREAM_PREFIX = "amq.queue.";
     private static final String CATCH_ALL_TOPIC = "mqtt";

@@ -23,11 +23,15 @@ import java.util.Map;
  * @param mayPassAmqTopic true if the publisher's right to write its keys to {@code amq.topic} was
  *     checked. A later binding must not lead any other message there
  * @param refusedBy the full queues that have refused the message when it was published
+ * @param exchanges the delayed exchanges that a message at {@link Addresses#DEFERRED} has reached
+ *     through other exchanges. Empty if it was published to a delayed exchange, and has its address
  */
-public record DeferredRouting(boolean mayPassAmqTopic, List<String> refusedBy) {
+public record DeferredRouting(
+        boolean mayPassAmqTopic, List<String> refusedBy, List<String> exchanges) {
     private static final char LETTER = 'L';
     private static final String CHECKED = "checked";
     private static final String REFUSED_BY = "refused";
+    private static final String EXCHANGES = "exchanges";
 
     /** Returns the mark of a borrowed message, or null if it has none. */
     public static @Nullable DeferredRouting of(StoredMessage message) {
@@ -37,13 +41,18 @@ public record DeferredRouting(boolean mayPassAmqTopic, List<String> refusedBy) {
         }
         FieldTable fields = FieldTable.read(value.duplicate());
         return new DeferredRouting(
-                fields.get(CHECKED) != null, RoutingKeys.texts(fields, REFUSED_BY));
+                fields.get(CHECKED) != null,
+                RoutingKeys.texts(fields, REFUSED_BY),
+                RoutingKeys.texts(fields, EXCHANGES));
     }
 
     /** Returns the log header. */
     public Header header() {
         FieldTable fields =
                 mayPassAmqTopic ? FieldTable.of(Map.of(CHECKED, true)) : FieldTable.EMPTY;
+        if (!exchanges.isEmpty()) {
+            fields = fields.with(EXCHANGES, exchanges);
+        }
         ByteBuf out = Unpooled.buffer();
         (refusedBy.isEmpty() ? fields : fields.with(REFUSED_BY, refusedBy)).write(out);
         return new Header(HeaderNames.RESERVED_PREFIX + LETTER, ByteBufUtil.getBytes(out));

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.mapping;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
@@ -48,6 +50,18 @@ public final class Delay {
     public static BasicProperties over(BasicProperties properties, long millis) {
         FieldTable headers = properties.headers().with(HEADER, -millis);
         return properties.change().headers(headers).build();
+    }
+
+    /**
+     * Like {@link #over(BasicProperties, long)}, for the log headers of another protocol's message.
+     */
+    public static List<Header> over(List<Header> headers) {
+        return headers.stream().map(it -> it.name().equals(HEADER) ? negated(it) : it).toList();
+    }
+
+    private static Header negated(Header delay) {
+        long millis = parse(new String(delay.value(), UTF_8));
+        return millis > 0 ? new Header(HEADER, Long.toString(-millis).getBytes(UTF_8)) : delay;
     }
 
     /** Returns the log headers with the message's due time added. */

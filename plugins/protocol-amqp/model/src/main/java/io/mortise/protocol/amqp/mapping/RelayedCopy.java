@@ -44,10 +44,10 @@ public final class RelayedCopy {
         if (original.utf8Payload()) {
             headers.add(UTF8_PAYLOAD);
         }
-        byte[] address = original.address().toString().getBytes(UTF_8);
+        byte[] address = originalAddress(original).getBytes(UTF_8);
         byte[] source =
                 ByteBuffer.allocate(Long.BYTES + address.length)
-                        .putLong(original.timestampMillis())
+                        .putLong(originalTimestampMillis(original))
                         .put(address)
                         .array();
         headers.add(new Header(HeaderNames.RELAYED_FROM, source));

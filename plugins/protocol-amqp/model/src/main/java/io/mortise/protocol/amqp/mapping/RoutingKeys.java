@@ -151,7 +151,8 @@ public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
         return properties.change().headers(headers).build();
     }
 
-    static List<String> texts(FieldTable headers, String name) {
+    /** Returns the strings of an array in a field table, or none if it has no such entry. */
+    public static List<String> texts(FieldTable headers, String name) {
         FieldValue value = headers.get(name);
         if (value == null) {
             return List.of();

@@ -16,6 +16,7 @@ import java.util.Set;
  *     Binding#isPattern pattern}
  * @param behind the exchanges behind the first one in which several queues have a matching filter
  * @param delayed the target queues that hold the message back for its delay
+ * @param deferring the delayed exchanges at which the route ends until the message is due
  * @param remembering the exchanges that keep the message for queues that are bound later
  * @param viaAmqTopic whether the message passed {@code amq.topic}, where its keys name topics
  */
@@ -25,11 +26,13 @@ public record Route(
         Set<String> byPattern,
         List<Shared> behind,
         Set<String> delayed,
+        List<String> deferring,
         List<History> remembering,
         boolean viaAmqTopic) {
     /** The route of a message that reaches no queue. */
     public static final Route NOWHERE =
-            new Route(Set.of(), Set.of(), Set.of(), List.of(), Set.of(), List.of(), false);
+            new Route(
+                    Set.of(), Set.of(), Set.of(), List.of(), Set.of(), List.of(), List.of(), false);
 
     /** An exchange, and all queues that one append to its address reaches. */
     public record Shared(Exchange exchange, Set<String> queues) {}
@@ -49,6 +52,7 @@ public record Route(
                 without(byPattern, queue),
                 behind,
                 without(delayed, queue),
+                deferring,
                 remembering,
                 viaAmqTopic);
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Routes one message through the exchanges. Each exchange is visited once, so cycles terminate. */
 final class RouteFinder {
@@ -33,6 +34,9 @@ final class RouteFinder {
     /** The exchanges that were reached through a delayed exchange. */
     private final Set<String> late = new HashSet<>(0);
 
+    private Set<String> stops = Set.of();
+    private List<String> deferring = List.of();
+
     RouteFinder(
             Map<String, Node> exchanges,
             Set<String> allQueues,
@@ -52,12 +56,18 @@ final class RouteFinder {
         return this;
     }
 
+    /** Ends the route at these delayed exchanges, unless it has passed another one before. */
+    RouteFinder stoppingAt(Set<String> delayedExchanges) {
+        stops = delayedExchanges;
+        return this;
+    }
+
     Route from(String first) {
         enter(first, false);
         while (!next.isEmpty()) {
             visit(next.remove(), first);
         }
-        return queues.isEmpty() && remembering.isEmpty()
+        return queues.isEmpty() && remembering.isEmpty() && deferring.isEmpty()
                 ? Route.NOWHERE
                 : new Route(
                         queues,
@@ -65,6 +75,7 @@ final class RouteFinder {
                         byPattern,
                         behind,
                         delayed,
+                        deferring,
                         remembering,
                         seen.contains(Exchange.AMQ_TOPIC));
     }
@@ -94,6 +105,10 @@ final class RouteFinder {
     private void visit(Node node, boolean isFirst, boolean isLate) {
         Exchange exchange = node.exchange;
         boolean delays = isLate || exchange.type() == ExchangeType.DELAYED_MESSAGE;
+        if (delays && !isFirst && !isLate && stops.contains(exchange.name())) {
+            deferring = Stream.concat(deferring.stream(), Stream.of(exchange.name())).toList();
+            return;
+        }
         if (exchange.type() == ExchangeType.RECENT_HISTORY) {
             remembering.add(new Route.History(exchange.name(), delays));
         }

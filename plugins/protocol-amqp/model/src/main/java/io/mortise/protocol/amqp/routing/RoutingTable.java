@@ -419,9 +419,23 @@ public final class RoutingTable {
      */
     public Route route(
             String exchange, String routingKey, List<String> more, BasicProperties properties) {
+        return routeUntil(Set.of(), exchange, routingKey, more, properties);
+    }
+
+    /**
+     * Like {@link #route}, but ends at the given delayed exchanges if they are behind the first
+     * exchange. See {@link Route#deferring}.
+     */
+    public Route routeUntil(
+            Set<String> delayedExchanges,
+            String exchange,
+            String routingKey,
+            List<String> more,
+            BasicProperties properties) {
         lock.readLock().lock();
         try {
             return new RouteFinder(exchanges, byQueue.keySet(), routingKey, more, properties)
+                    .stoppingAt(delayedExchanges)
                     .from(exchange);
         } finally {
             lock.readLock().unlock();

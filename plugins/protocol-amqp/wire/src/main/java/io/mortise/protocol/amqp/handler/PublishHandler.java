@@ -187,7 +187,7 @@ final class PublishHandler {
     /** Returns true if an exchange will delay a message of a transaction. */
     boolean isDelayed(ClientChannel channel, Transaction.Held message) {
         BasicProperties properties = message.properties();
-        return !targets(channel.connection(), message.method(), properties).delayed().isEmpty()
+        return targets(channel.connection(), message.method(), properties).mayBeDelayed()
                 && Delay.millis(properties) > 0;
     }
 

@@ -242,6 +242,34 @@ class RelayedBindingsTest {
     }
 
     @Test
+    void aCopyWaitsBehindAHeldOneWhenNoFurtherTargetCanBeBlocked() throws Exception {
+        String huge = "x".repeat(1_000_000);
+        // The held payloads of 34 streams exceed the limit of 32 MB.
+        for (int i = 0; i <= 34; i++) {
+            channel.queueDeclare("s" + i, true, false, false, Map.of("x-queue-type", "stream"));
+            channel.queueBind("s" + i, "amq.topic", "dev0." + i);
+            limitSize("amq.queue.s" + i, i < 34 ? "10000" : "100");
+        }
+        channel.queueBind("s0", "amq.topic", "dev0.34");
+        for (int i = 0; i < 34; i++) {
+            publish("dev0/" + i, huge);
+        }
+        Await.until("the held messages", () -> metric("held_messages") == 34);
+
+        publish("dev0/34", LARGE);
+        publish("dev0/34", "end");
+        Await.until("the waiting messages", () -> metric("backlog_messages") > 0);
+        double refusals = metric("refusals_total");
+        Await.until("two retries", () -> metric("refusals_total") >= refusals + 2);
+        limitSize("amq.queue.s0", null);
+        limitSize("amq.queue.s34", null);
+
+        assertThat(bodiesUntilEnd(consume("s0", Map.of("x-stream-offset", "first"))))
+                .map(String::length)
+                .containsExactly(huge.length(), LARGE.length());
+    }
+
+    @Test
     void aFullQueueKeepsTheMessagesThatOtherProtocolsHaveAcknowledged() throws Exception {
         Map<String, Object> limit = Map.of("x-max-length", 5, "x-overflow", "reject-publish");
         channel.queueDeclare("direct", true, false, false, limit);

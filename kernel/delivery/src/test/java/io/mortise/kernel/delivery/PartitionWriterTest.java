@@ -97,6 +97,20 @@ final class PartitionWriterTest {
     }
 
     @Test
+    void noBatchPassesOneWhoseRefusalIsUnreported() {
+        topic.unlead();
+        publish(AckLevel.DURABLE, "a");
+        publish(AckLevel.DURABLE, "b");
+        scheduler.advanceNanos(ANSWER_NANOS);
+        topic.lead();
+        scheduler.advanceNanos(10 * ANSWER_NANOS);
+        publish(AckLevel.DURABLE, "a", "b");
+        scheduler.advanceNanos(10 * ANSWER_NANOS);
+
+        assertThat(told).containsExactly("a NOT_READY", "b NOT_READY", "a@0", "b@1", "a", "b");
+    }
+
+    @Test
     void whatAnotherNodeLeadsIsRefusedAsSuch() {
         topic.answerNanos = 0;
         topic.elsewhere = index -> true;

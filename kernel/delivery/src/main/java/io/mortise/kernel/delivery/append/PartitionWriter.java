@@ -7,6 +7,7 @@ import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.PublisherIdentity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Remedy;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Partition;
@@ -30,6 +31,9 @@ import java.util.concurrent.locks.Lock;
  * one batch. Batches are queued here in order while the partition applies backpressure, the
  * previous append has no result yet, or another loop has a waiting batch with an earlier stamp.
  * Confined to that event loop.
+ *
+ * <p>If a batch is refused for a reason that may pass, so are all batches that were begun before
+ * its publishers have learned of it. They can then retry their messages in the original order.
  */
 public final class PartitionWriter {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionWriter.class);
@@ -49,6 +53,10 @@ public final class PartitionWriter {
     private final Runnable answered = this::answered;
     private final Placement placement = new Placement();
     private @Nullable PendingBatch open;
+
+    /** A temporary refusal whose callbacks have not run yet, or null. */
+    private @Nullable Refusal unreported;
+
     private int expectedBytes = FIRST_BYTES;
     private int rank;
     private boolean awaitsPartition;
@@ -241,6 +249,11 @@ public final class PartitionWriter {
     }
 
     private boolean tryAppend(PendingBatch batch) {
+        Refusal earlier = batch.inherited == null ? unreported : batch.inherited;
+        if (earlier != null) {
+            fail(batch, earlier, () -> {});
+            return true;
+        }
         Lock placing = batch.placing();
         if (placing == null) {
             return ask(batch) && settle(batch);
@@ -286,8 +299,28 @@ public final class PartitionWriter {
     }
 
     private void fail(PendingBatch batch, Refusal refusal) {
+        if (refusal.reason().remedy() == Remedy.FIX_REQUEST) {
+            fail(batch, refusal, () -> {});
+        } else {
+            unreported = refusal;
+            fail(batch, refusal, this::passOnRefusal);
+        }
+    }
+
+    private void fail(PendingBatch batch, Refusal refusal, Runnable beforeCallbacks) {
         batch.ticket.leave();
-        round.addCallback(() -> batch.fail(turn.loop(), refusal));
+        round.addCallback(() -> batch.fail(turn.loop(), refusal, beforeCallbacks));
+    }
+
+    /** Limits the unreported refusal to the batches that exist now. */
+    private void passOnRefusal() {
+        for (PendingBatch batch : blocked) {
+            batch.inherited = unreported;
+        }
+        if (open != null) {
+            open.inherited = unreported;
+        }
+        unreported = null;
     }
 
     /** Called when the append result of the first waiting batch arrives. */

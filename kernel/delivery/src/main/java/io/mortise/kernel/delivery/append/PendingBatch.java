@@ -29,6 +29,9 @@ final class PendingBatch implements Partition.AppendCallback {
     private int[] deltas = {};
     private @Nullable Lock placing;
 
+    /** The refusal of an earlier batch that this batch must not pass, or null. */
+    @Nullable Refusal inherited;
+
     /** Creates a batch that takes ownership of {@code bytes}. */
     PendingBatch(ByteBuf bytes, PartitionOrder.Ticket ticket) {
         this.ticket = ticket;
@@ -100,11 +103,16 @@ final class PendingBatch implements Partition.AppendCallback {
         atDurable.clear();
     }
 
-    /** Fails all callbacks of a batch that was not appended. */
-    void fail(Executor loop, Refusal refusal) {
+    /**
+     * Fails all callbacks of a batch that was not appended.
+     *
+     * @param before runs in the same task as the callbacks, before them
+     */
+    void fail(Executor loop, Refusal refusal, Runnable before) {
         bytes.release();
         loop.execute(
                 () -> {
+                    before.run();
                     for (PublishCallback callback : atSequenced) {
                         callback.completed(refusal);
                     }

@@ -50,6 +50,8 @@ import java.util.stream.Collectors;
  *
  * <p>A refusal arrives only after later copies have been appended. To keep those from passing, no
  * message is accepted while a copy that its topic {@linkplain #mayRefuse may refuse} is unanswered.
+ * A retry stops at such a copy too. If a partition is unavailable, the broker refuses all copies
+ * that were appended to it before the first refusal has arrived.
  */
 final class RelayConsumer implements QueueListener {
     private static final int PREFETCH = 2_048;
@@ -202,9 +204,8 @@ final class RelayConsumer implements QueueListener {
                 plan.filter(
                         it -> blocked.containsKey(it) || mayRefuse(it, message.payload(), headers));
         int needed = atRisk.isEmpty() ? 0 : atRisk.toNote().length;
-        if (noted == null
-                && atRisk.targets().stream().anyMatch(blocked::containsKey)
-                && !hasRoom(needed)) {
+        if (atRisk.targets().stream().anyMatch(blocked::containsKey)
+                && !(hasRoomToBlock(atRisk) && (noted != null || hasRoom(needed)))) {
             return false;
         }
         route.addToHistories().run();
@@ -242,6 +243,10 @@ final class RelayConsumer implements QueueListener {
 
     private boolean hasRoom(int bytes) {
         return bytes <= MAX_NOTE_BYTES && noteBytes + bytes <= MAX_TOTAL_NOTE_BYTES;
+    }
+
+    private boolean hasRoomToBlock(CopyPlan plan) {
+        return blocked.keySet().containsAll(plan.targets()) || probeBytes() <= MAX_PROBE_BYTES;
     }
 
     /** Returns false if the current settings of a target's topic allow a borrowed payload. */
@@ -344,15 +349,21 @@ final class RelayConsumer implements QueueListener {
         }
     }
 
-    /** Holds a message and blocks the targets that lack it. Returns false if there is no room. */
+    /**
+     * Holds a message and blocks the targets that lack it. Returns false if there is no room. A
+     * message for a blocked target is always held, because {@link #accept} has checked its room.
+     */
     private boolean hold(Original original) {
         Set<String> missing =
                 original.waiting.stream().map(Copy::target).collect(Collectors.toSet());
         CopyPlan plan = original.plan.filter(missing::contains);
-        if (!blocked.keySet().containsAll(plan.targets()) && probeBytes() > MAX_PROBE_BYTES) {
+        boolean isBehindHeld = missing.stream().anyMatch(blocked::containsKey);
+        if (!isBehindHeld && !hasRoomToBlock(plan)) {
             return false;
         }
-        if (!plan.equals(original.noted) && !consumer.setNote(original.tag, plan.toNote())) {
+        boolean isNoted =
+                plan.equals(original.noted) || consumer.setNote(original.tag, plan.toNote());
+        if (!isNoted && !isBehindHeld) {
             return false;
         }
         original.noted = plan;
@@ -439,6 +450,7 @@ final class RelayConsumer implements QueueListener {
         }
     }
 
+    /** Retries the refused copies in order, up to the first message that may block a target. */
     private void repeatRefused() {
         retryScheduled = false;
         if (state == State.CLOSING) {
@@ -449,7 +461,25 @@ final class RelayConsumer implements QueueListener {
                         .sorted(Comparator.comparingLong(it -> it.original().sequence))
                         .toList();
         refused.clear();
-        copies.forEach(copy -> append(copy, refusal -> appended(copy, refusal)));
+        long lastSequence = Long.MAX_VALUE;
+        pending++;
+        for (Copy copy : copies) {
+            Original original = copy.original();
+            if (original.sequence > lastSequence) {
+                refused.add(copy);
+            } else if (blocked.containsKey(copy.target())) {
+                original.waiting.add(copy);
+                finish(original);
+            } else {
+                Message it = copy.message();
+                if (!original.waiting.isEmpty()
+                        || mayRefuse(copy.target(), it.payload(), it.headers())) {
+                    lastSequence = original.sequence;
+                }
+                append(copy, refusal -> appended(copy, refusal));
+            }
+        }
+        completed();
     }
 
     /** Continues after backpressure or a refusal, unless copies are still waiting. */

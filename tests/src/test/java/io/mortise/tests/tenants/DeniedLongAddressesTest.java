@@ -5,6 +5,8 @@ package io.mortise.tests.tenants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
@@ -14,6 +16,7 @@ import io.mortise.tests.tenants.Account.Device;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Map;
 
 /** Copies of messages whose addresses differ only after the 255 bytes of a routing key. */
@@ -76,6 +79,36 @@ class DeniedLongAddressesTest extends DenialFixture {
             channel.basicReject(
                     channel.basicGet("third", false).getEnvelope().getDeliveryTag(), false);
             Await.until("the dead letter", () -> preview(boss, "may").contains("secret"));
+        }
+    }
+
+    /**
+     * A moved message with the first bytes of a key is stored as 0.9.0 has stored the whole one.
+     */
+    @Test
+    void aCopyWithATruncatedKeyStaysDenied() throws Exception {
+        Account boss = tenant("yard");
+        Account bob = deniedUser("yard");
+        String truncated = "payroll." + "é".repeat(123);
+        try (Connection connection = boss.amqp(broker)) {
+            Channel channel = connection.createChannel();
+            for (String queue : List.of("direct", "first", "moved")) {
+                declare(channel, queue, Map.of());
+            }
+            channel.queueBind("direct", "amq.topic", "payroll.#");
+            channel.queueBind("first", "amq.topic", "payroll.#");
+            channel.confirmSelect();
+            channel.basicPublish("amq.topic", truncated, null, "secret".getBytes(UTF_8));
+            channel.basicPublish(
+                    "amq.topic", truncated.replace('é', 'è'), null, "open".getBytes(UTF_8));
+            channel.waitForConfirmsOrDie();
+        }
+        command(0, "queue move first --to moved --tenant yard");
+
+        assertOnlyTheOwnerGetsTheSecret(boss, bob, "moved");
+        try (Connection reader = bob.amqp(broker)) {
+            assertThat(drain(reader.createChannel(), "direct"))
+                    .containsExactlyInAnyOrder("secret", "open");
         }
     }
 

@@ -244,7 +244,8 @@ public final class DeadLetterRights {
     /** Checks the addresses in {@code amq.topic} from which a letter that enters a topic came. */
     @Nullable String refusalOfOrigins(Collection<String> origins) {
         for (String origin : origins) {
-            if (isDenied(Operation.READ, origin)) {
+            if (isDenied(Operation.READ, origin)
+                    || TopicDenials.mayDenyWholeKey(security, user, host, origin)) {
                 return "user '%s' is denied to read %s".formatted(user.name(), origin);
             }
         }

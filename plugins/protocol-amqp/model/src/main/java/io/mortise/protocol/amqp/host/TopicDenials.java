@@ -53,7 +53,27 @@ public final class TopicDenials {
         if (addresses == null) {
             addresses = new SharedAddresses();
         }
-        return addresses.of(message).stream().noneMatch(current);
+        for (String address : addresses.of(message)) {
+            if (current.test(address)
+                    || (mayDenyWholeKey(security, user, host, address)
+                            && !SharedAddresses.isWhole(address, message))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns true if an address may be {@linkplain TruncatedKey truncated} from a denied one. */
+    static boolean mayDenyWholeKey(Security security, Principal user, String host, String address) {
+        TruncatedKey key = TruncatedKey.of(address);
+        return key != null
+                && compile(
+                                security,
+                                user,
+                                host,
+                                Operation.READ,
+                                rule -> key.mayContinueInto(rule, user.name()))
+                        != null;
     }
 
     /**

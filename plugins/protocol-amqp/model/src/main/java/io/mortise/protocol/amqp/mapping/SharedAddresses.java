@@ -21,6 +21,14 @@ import java.util.List;
 public final class SharedAddresses {
     private final OutboundMapping mapping = new OutboundMapping();
 
+    /**
+     * Returns true if an address of a borrowed message is not derived from a stored routing key.
+     */
+    public static boolean isWhole(String address, StoredMessage message) {
+        return message.reserved(HeaderNames.AMQP.charAt(2)) == null
+                || message.address().toString().equals(address);
+    }
+
     /** Returns the addresses of a borrowed message, which are none for other exchanges. */
     public List<String> of(StoredMessage message) {
         if (message.reserved(HeaderNames.AMQP.charAt(2)) == null) {

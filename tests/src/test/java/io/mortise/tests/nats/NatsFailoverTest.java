@@ -136,6 +136,7 @@ class NatsFailoverTest {
             int survivor = ports.get(cluster.awaitActive());
             assertGroupHasNoEcho(ports.get(brokerNode), survivor);
             assertGroupHasNoEcho(survivor, ports.get(brokerNode));
+            assertOtherSubjectGetsWhatAMemberReturns(ports.get(brokerNode));
             try (var served =
                     new JavaService(
                             JavaService.options("nats://127.0.0.1:" + ports.get(brokerNode)))) {
@@ -264,6 +265,19 @@ class NatsFailoverTest {
 
         assertThat(own).isEmpty();
         assertThat(others).containsExactlyInAnyOrderElementsOf(sent);
+    }
+
+    /** More messages are in transit to the limited member than it accepts. */
+    private static void assertOtherSubjectGetsWhatAMemberReturns(int port) throws IOException {
+        for (int round = 0; round < 5; round++) {
+            String subject = "limited.round" + round;
+            try (var limited = connected(port, "SUB " + subject + " workers 1|UNSUB 1 5");
+                    var other = connected(port, "SUB limited.* workers 1")) {
+                List<String> received =
+                        other.flush(("PUB " + subject + " 1|x|").repeat(500) + "UNSUB 1");
+                assertThat(received.size() + limited.flush("UNSUB 1").size()).isEqualTo(500);
+            }
+        }
     }
 
     private static WireClient connected(int port, String commands) throws IOException {

@@ -50,6 +50,11 @@ public record BrokerSessionMetadata(BrokerSecurity security, TenantQuotas quotas
     }
 
     @Override
+    public boolean allowsHiddenQueues() {
+        return metadata.featureLevel().includes(FeatureLevel.SAFE_DEFAULTS);
+    }
+
+    @Override
     public boolean limitsSessions() {
         return quotas.isSetForAny(QuotaKey.SESSIONS);
     }

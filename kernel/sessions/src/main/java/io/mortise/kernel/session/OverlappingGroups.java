@@ -9,61 +9,83 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 
 /**
  * Lets the shared subscriptions with one name deliver a message once, even if several of their
  * filters match it. This is how NATS treats a queue group. Thread-safe.
  *
- * <p>Each filter has its own queue. The first queue whose member accepts a message claims it, and
- * the others drop it. A message is dropped only for a claim, so a forgotten claim can repeat a
- * message but not lose it.
+ * <p>Each filter has its own queue. The first queue that offers a message to a member claims it.
+ * When the member has delivered it, the other queues drop it. If the member returns it, as one on a
+ * broker node may, the claim is withdrawn and the queues compete again. Claims are in memory;
+ * {@link OverlapRecovery} covers a restart.
  */
 final class OverlappingGroups {
-    /** The number of claims above which the oldest is forgotten. */
+    /** The number of claims above which the oldest is merged into a range of offsets. */
     private static final int MAX_CLAIMS = 250_000;
 
     /** The result of offering a message to a member. */
     enum Outcome {
-        DELIVERED,
+        ACCEPTED,
         DECLINED,
         /** The queue of another filter has delivered the message. */
-        DUPLICATE
+        DUPLICATE,
+        /** The message is in transit to a member of another filter. */
+        UNDECIDED
+    }
+
+    /** A member to which one message is offered. Its methods must not block. */
+    interface Candidate {
+        /**
+         * Returns true if the member accepts the message.
+         *
+         * @param claim must be settled when the member has delivered, returned or declined the
+         *     message. Null if no other filter matches it
+         */
+        boolean accept(@Nullable Claim claim);
+
+        /** Called on any thread when the claim that made the offer undecided is settled. */
+        void decided(Claim claim);
     }
 
     private record Name(TenantId tenant, String group) {}
 
     private record Place(Group group, PartitionKey partition, long offset) {}
 
-    private static final class Claim {
-        private final AddressFilter owner;
-
-        /** The number of other queues that have yet to drop the message. */
-        private int others;
-
-        Claim(AddressFilter owner, int others) {
-            this.owner = owner;
-            this.others = others;
+    private record Range(long first, long last) {
+        Range span(Range other) {
+            return new Range(Math.min(first, other.first), Math.max(last, other.last));
         }
     }
 
+    private final int maxClaims;
     private final Map<Name, Group> groups = new ConcurrentHashMap<>();
 
-    /** Guarded by this object, as are the changes of each group. */
+    /** Guarded by this object, as are the state of each claim and the changes of each group. */
     private final SequencedMap<Place, Claim> claims = new LinkedHashMap<>();
+
+    OverlappingGroups() {
+        this(MAX_CLAIMS);
+    }
+
+    OverlappingGroups(int maxClaims) {
+        this.maxClaims = maxClaims;
+    }
 
     /** Adds a shared filter before its queue gets messages, and returns its group. */
     synchronized Group add(TenantId tenant, AddressFilter filter) {
         Group group = groups.computeIfAbsent(name(tenant, filter), _ -> new Group());
         String within = filter.within().text();
-        (within.contains("+") || within.contains("#") ? group.wildcards : group.literals)
-                .add(within);
+        (hasWildcard(within) ? group.wildcards : group.literals).add(within);
         return group;
     }
 
@@ -78,80 +100,174 @@ final class OverlappingGroups {
                 });
     }
 
+    /** Returns true if a filter's queue has delivered messages that others may still have. */
+    synchronized boolean hasClaims(TenantId tenant, AddressFilter filter) {
+        Group group = groups.get(name(tenant, filter));
+        return group != null && group.claimCounts.containsKey(filter);
+    }
+
+    static String groupName(AddressFilter filter) {
+        return filter.text().split("/", 3)[1];
+    }
+
+    static boolean hasWildcard(String filter) {
+        return filter.contains("+") || filter.contains("#");
+    }
+
     private static Name name(TenantId tenant, AddressFilter filter) {
-        return new Name(tenant, filter.text().split("/", 3)[1]);
+        return new Name(tenant, groupName(filter));
     }
 
-    /**
-     * Returns true if the queue of another filter has delivered the message, and counts the drop.
-     */
-    private synchronized boolean dropIfClaimed(Place place, AddressFilter filter) {
+    /** Returns the outcome of an offer that another queue has preceded, or null if none has. */
+    private synchronized @Nullable Outcome preceded(
+            Place place, AddressFilter filter, String address, Candidate member) {
         Claim known = claims.get(place);
-        if (known == null || known.owner.equals(filter)) {
-            return false;
+        if (known == null) {
+            return place.group().isInRangeOfOther(place, filter, address)
+                    ? Outcome.DUPLICATE
+                    : null;
+        } else if (known.delivered) {
+            known.dropped();
+            return Outcome.DUPLICATE;
         }
-        if (--known.others == 0) {
-            forget(place);
-        }
-        return true;
+        known.waiting.add(member);
+        return Outcome.UNDECIDED;
     }
 
-    private synchronized void claim(Place place, AddressFilter filter, int others) {
-        if (others > 0 && claims.putIfAbsent(place, new Claim(filter, others)) == null) {
-            place.group().claimCount.incrementAndGet();
-            if (claims.size() > MAX_CLAIMS) {
-                forget(claims.sequencedKeySet().getFirst());
+    private synchronized Claim claim(Place place, AddressFilter filter, int others) {
+        var claim = new Claim(place, filter, others);
+        claims.put(place, claim);
+        place.group().claimCounts.merge(filter, 1, Integer::sum);
+        if (claims.size() > maxClaims) {
+            Claim oldest = claims.sequencedValues().getFirst();
+            oldest.forget();
+            oldest.place.group().addToRange(oldest);
+        }
+        return claim;
+    }
+
+    /** The right of one filter's queue to deliver a message. */
+    final class Claim {
+        private final Place place;
+        private final AddressFilter owner;
+        private final List<Candidate> waiting = new ArrayList<>(0);
+
+        /** The number of other queues that have yet to drop the message. */
+        private int others;
+
+        private volatile boolean delivered;
+
+        private Claim(Place place, AddressFilter owner, int others) {
+            this.place = place;
+            this.owner = owner;
+            this.others = others;
+        }
+
+        boolean isDelivered() {
+            return delivered;
+        }
+
+        /**
+         * Confirms the claim if the member has delivered the message, and otherwise withdraws it.
+         */
+        void settle(boolean wasDelivered) {
+            List<Candidate> notified;
+            synchronized (OverlappingGroups.this) {
+                delivered = wasDelivered;
+                if (!wasDelivered) {
+                    forget();
+                }
+                notified = List.copyOf(waiting);
+                waiting.clear();
+            }
+            notified.forEach(it -> it.decided(this));
+        }
+
+        /** Called when another queue has dropped the delivered message. */
+        void dropped() {
+            synchronized (OverlappingGroups.this) {
+                if (--others == 0) {
+                    forget();
+                }
             }
         }
-    }
 
-    private void forget(Place place) {
-        claims.remove(place);
-        place.group().claimCount.decrementAndGet();
+        private void forget() {
+            if (claims.remove(place, this)) {
+                place.group()
+                        .claimCounts
+                        .computeIfPresent(owner, (_, it) -> it == 1 ? null : it - 1);
+            }
+        }
     }
 
     /** The filters with one name. */
     final class Group {
         private final Set<String> literals = ConcurrentHashMap.newKeySet();
         private final Set<String> wildcards = ConcurrentHashMap.newKeySet();
-        private final AtomicInteger claimCount = new AtomicInteger();
+        private final Map<AddressFilter, Integer> claimCounts = new ConcurrentHashMap<>();
+
+        /**
+         * The offsets that span the evicted claims of each filter. A queue delivers a partition in
+         * order, so it has dealt with all its messages in that range.
+         */
+        private final Map<PartitionKey, Map<AddressFilter, Range>> ranges =
+                new ConcurrentHashMap<>();
 
         /** Returns false if no message of this group needs an {@link #offer} now. Takes no lock. */
         boolean mayOverlap() {
-            return claimCount.get() > 0
-                    || (!wildcards.isEmpty() && wildcards.size() + literals.size() > 1);
+            return hasHistory() || (!wildcards.isEmpty() && wildcards.size() + literals.size() > 1);
+        }
+
+        private boolean hasHistory() {
+            return !claimCounts.isEmpty() || !ranges.isEmpty();
         }
 
         /**
-         * Offers a message to a member, unless the queue of another filter has delivered it. The
-         * lock of the group keeps other queues from deciding while the member does.
-         *
-         * @param member returns true if it accepts the message. It must not block
+         * Offers a message to a member, unless the queue of another filter has claimed it. The lock
+         * of the group keeps other queues from deciding while the member does.
          */
         Outcome offer(
                 AddressFilter filter,
                 Address address,
                 PartitionKey partition,
                 long offset,
-                BooleanSupplier member) {
+                Candidate member) {
             String text = address.toString();
             int matches = literals.contains(text) ? 1 : 0;
             for (String wildcard : wildcards) {
                 matches += FilterText.matches(wildcard, text) ? 1 : 0;
             }
-            if (matches <= 1 && claimCount.get() == 0) {
-                return member.getAsBoolean() ? Outcome.DELIVERED : Outcome.DECLINED;
+            if (matches <= 1 && !hasHistory()) {
+                return member.accept(null) ? Outcome.ACCEPTED : Outcome.DECLINED;
             }
             var place = new Place(this, partition, offset);
             synchronized (this) {
-                if (dropIfClaimed(place, filter)) {
-                    return Outcome.DUPLICATE;
-                } else if (!member.getAsBoolean()) {
-                    return Outcome.DECLINED;
+                Outcome preceded = preceded(place, filter, text, member);
+                if (preceded != null) {
+                    return preceded;
                 }
-                claim(place, filter, matches - 1);
-                return Outcome.DELIVERED;
+                Claim claim = matches > 1 ? claim(place, filter, matches - 1) : null;
+                return member.accept(claim) ? Outcome.ACCEPTED : Outcome.DECLINED;
             }
+        }
+
+        private void addToRange(Claim claim) {
+            long offset = claim.place.offset();
+            ranges.computeIfAbsent(claim.place.partition(), _ -> new HashMap<>())
+                    .merge(claim.owner, new Range(offset, offset), Range::span);
+        }
+
+        private boolean isInRangeOfOther(Place place, AddressFilter filter, String address) {
+            for (var each : ranges.getOrDefault(place.partition(), Map.of()).entrySet()) {
+                if (place.offset() >= each.getValue().first()
+                        && place.offset() <= each.getValue().last()
+                        && !each.getKey().equals(filter)
+                        && FilterText.matches(each.getKey().within().text(), address)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 }

@@ -47,6 +47,11 @@ public interface SessionMetadata {
                 public boolean marksNewSessions() {
                     return true;
                 }
+
+                @Override
+                public boolean allowsHiddenQueues() {
+                    return true;
+                }
             };
 
     /** Returns the rules that allow or deny a user to read topics. */
@@ -76,4 +81,7 @@ public interface SessionMetadata {
 
     /** Returns true if the feature level allows new sessions to store the lost epoch. */
     boolean marksNewSessions();
+
+    /** Returns true if the feature level allows queues whose names have the hidden prefix. */
+    boolean allowsHiddenQueues();
 }

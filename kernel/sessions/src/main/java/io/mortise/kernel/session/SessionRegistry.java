@@ -183,7 +183,8 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         services,
                         members,
                         counters.droppedQos0,
-                        () -> log.readable() && borrowers.knowsAllHolders());
+                        () -> log.readable() && borrowers.knowsAllHolders(),
+                        metadata::allowsHiddenQueues);
         contexts.onUnstored(
                 (tenant, single) -> {
                     groups.unstored().deliver(tenant, single);

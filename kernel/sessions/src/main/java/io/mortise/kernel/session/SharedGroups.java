@@ -14,7 +14,6 @@ import io.mortise.kernel.queue.DeliveryHorizons;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.queue.core.Affinity;
-import io.mortise.kernel.session.OverlappingGroups.Outcome;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -36,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,6 +63,7 @@ final class SharedGroups implements SessionGroups {
     private final UnstoredShares unstored;
     private final Counter dropped;
     private final OverlappingGroups overlaps = new OverlappingGroups();
+    private final OverlapRecovery recovery;
 
     /** The number of each group's members on broker nodes. They may be without a consumer. */
     private final Map<String, Integer> lentMembers = new ConcurrentHashMap<>();
@@ -72,23 +73,27 @@ final class SharedGroups implements SessionGroups {
      *
      * @param known returns true if all persistent sessions have been loaded, and all broker nodes
      *     have named their sessions
+     * @param allowsHiddenQueues see {@link SessionMetadata#allowsHiddenQueues}
      */
     SharedGroups(
             QueueRegistry queues,
             DeliveryServices services,
             GroupMembers members,
             Counter dropped,
-            BooleanSupplier known) {
+            BooleanSupplier known,
+            BooleanSupplier allowsHiddenQueues) {
         this.queues = queues;
         this.services = services;
         this.members = members;
         this.dropped = dropped;
         this.known = known;
         this.unstored = new UnstoredShares(services.clock());
+        this.recovery = new OverlapRecovery(queues, services, overlaps, allowsHiddenQueues);
     }
 
     /** Starts deleting groups whose last member leaves. Called once sessions can be opened. */
     void start() {
+        recovery.start();
         members.onEmpty(group -> services.scheduler().execute(() -> look(group)));
         services.scheduler()
                 .schedule(
@@ -113,13 +118,25 @@ final class SharedGroups implements SessionGroups {
         }
         NamedQueue queue = queues.find(tenant, filter);
         String group = tenant.name() + "/" + filter;
-        if (queue != null && !members.any(group) && !lentMembers.containsKey(group)) {
-            // The deletion is refused while members are connected.
-            queue.delete(true, false, Runnable::run).thenRun(() -> forgetIfDeleted(tenant, filter));
+        if (queue != null && isUnused(group)) {
+            recovery.beforeDeletion(tenant, new AddressFilter(filter))
+                    .thenRun(() -> deleteIfUnused(queue, group));
         }
     }
 
-    /** The lock orders this with the {@link MemberListener} of a queue that is declared anew. */
+    private boolean isUnused(String group) {
+        return !members.any(group) && !lentMembers.containsKey(group);
+    }
+
+    private void deleteIfUnused(NamedQueue queue, String group) {
+        if (isUnused(group)) {
+            // The deletion is refused while members are connected.
+            queue.delete(true, false, Runnable::run)
+                    .thenRun(() -> forgetIfDeleted(queue.spec().tenant(), queue.spec().name()));
+        }
+    }
+
+    /** The lock orders this with the first member of a queue that is declared anew. */
     private void forgetIfDeleted(TenantId tenant, String filter) {
         synchronized (overlaps) {
             if (queues.find(tenant, filter) == null) {
@@ -157,17 +174,18 @@ final class SharedGroups implements SessionGroups {
     private final class MemberListener implements QueueListener {
         private final Joining member;
         private final DeliveryHorizons horizons;
-        private final AddressFilter filter;
-        private final OverlappingGroups.@Nullable Group group;
+        private final Set<String> storedFilters;
         private final byte[] clientId;
         private @Nullable QueueConsumer consumer;
 
+        /** Null if the member's protocol delivers a message once for each filter. */
+        private @Nullable ClaimingConsumer claiming;
+
         MemberListener(AddressFilter filter, Joining member, DeliveryHorizons horizons) {
-            this.filter = filter;
-            this.group =
+            this.storedFilters =
                     member.neverRepeats()
-                            ? overlaps.add(member.request().principal().tenant(), filter)
-                            : null;
+                            ? recovery.storedFilters(member.request().principal().tenant(), filter)
+                            : Set.of();
             this.clientId = member.request().clientId().getBytes(UTF_8);
             this.member = member;
             this.horizons = horizons;
@@ -179,7 +197,8 @@ final class SharedGroups implements SessionGroups {
             PartitionKey partition = NamedQueue.partitionOf(delivery);
             if (member.takesAtMostOnce(record)) {
                 QueueConsumer own = requireNonNull(consumer);
-                if (delivery.redelivered() && delivery.returns() == 0 && queues.followsCrash()) {
+                if ((delivery.redelivered() && delivery.returns() == 0 && queues.followsCrash())
+                        || recovery.mayRepeat(storedFilters, partition, record)) {
                     own.acknowledge(delivery.tag());
                     dropped.add(1);
                     return true;
@@ -193,21 +212,9 @@ final class SharedGroups implements SessionGroups {
                 requireNonNull(consumer).acknowledge(delivery.tag());
                 return true;
             }
-            long tag = delivery.tag();
-            if (group == null || !group.mayOverlap()) {
-                return member.deliver(record, partition, tag);
-            }
-            Outcome outcome =
-                    group.offer(
-                            filter,
-                            record.address(),
-                            partition,
-                            record.offset(),
-                            () -> member.deliver(record, partition, tag));
-            if (outcome == Outcome.DUPLICATE) {
-                requireNonNull(consumer).acknowledge(tag);
-            }
-            return outcome != Outcome.DECLINED;
+            return claiming == null
+                    ? member.deliver(record, partition, delivery.tag())
+                    : claiming.deliver(record, partition, delivery.tag());
         }
 
         /** Returns true for a message that the member has published and does not want back. */
@@ -222,6 +229,9 @@ final class SharedGroups implements SessionGroups {
 
         @Override
         public void closed(Refusal reason) {
+            if (claiming != null) {
+                claiming.lost();
+            }
             if (reason.reason() == Reason.UNKNOWN_RESOURCE) {
                 member.lost(); // The group was deleted after its other members left.
             }
@@ -259,7 +269,18 @@ final class SharedGroups implements SessionGroups {
         listener.consumer =
                 queue.consume(
                         spec, listener, accepts, joining.strategy(), joining.request().clientId());
-        joining.consumer(new GroupConsumer.Local(listener.consumer));
+        GroupConsumer consumer = new GroupConsumer.Local(listener.consumer);
+        if (joining.neverRepeats()) {
+            listener.claiming =
+                    new ClaimingConsumer(
+                            consumer,
+                            overlaps.add(queue.spec().tenant(), filter),
+                            filter,
+                            joining,
+                            new LoopTurn(loop, services.buffers()));
+            consumer = listener.claiming;
+        }
+        joining.consumer(consumer);
         queue.addFilter(filter.within(), loop)
                 .whenComplete(
                         (done, failed) -> {

@@ -157,6 +157,10 @@ class CurrentClickHouseTest {
                     Variant(Date, UInt8)                | 200                         | 200                        | 300
                     Variant(Date, String)               | "soon"                      | soon                       | "2026-02-31"
                     Variant(Array(UInt8), String)       | null                        | \\N                        | [300]
+                    Variant(Array(UInt8), Map(String, UInt8)) | {"a": 1}              | {'a':1}                    | [300]
+                    Variant(Array(UInt8), Array(Date), String) | "a"                  | a                          | ["2026-02-31"]
+                    JSON(a.b Date, SKIP c)              | {"a": {"b": "2026-02-28"}}  | {"a":{"b":"2026-02-28"}}   | {"a": {"b": "2026-02-31"}}
+                    JSON(a UInt8, max_dynamic_paths=9)  | {"b": {}, "a": 1}           | {"a":1}                    | {"b": [], "a": null}
                     JSON                                | {"a": "2026-02-31"}         | {"a":"2026-02-31"}         | 5
                     JSON                                | {"a": {"b": [1]}}           | {"a":{"b":[1]}}            | 5
                     """)

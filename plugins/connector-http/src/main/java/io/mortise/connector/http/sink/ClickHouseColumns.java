@@ -105,7 +105,8 @@ final class ClickHouseColumns {
                 Check inner = check(type.wrapped());
                 yield it -> it.hasToken(JsonToken.VALUE_NULL) || inner.accepts(it);
             }
-            case "Dynamic", "JSON", "Object" -> ClickHouseColumns::skip;
+            case "Dynamic", "Object" -> ClickHouseColumns::skip;
+            case "JSON" -> json(type);
             case "Variant" -> variant(type);
             case "Point" -> check(ClickHouseType.parse(POINT));
             case "Ring", "LineString" -> array(check(ClickHouseType.parse("Point")));
@@ -153,25 +154,43 @@ final class ClickHouseColumns {
 
     /**
      * A single value must fit one of the types. The server prefers a date to a string, also for a
-     * day that does not exist. It chooses among several types for arrays and objects by rules of
-     * its own, so those are not checked.
+     * day that does not exist. An array or object is rejected if several types could hold it,
+     * because the server may choose one that changes it.
      */
     private Check variant(ClickHouseType type) {
         List<Check> single = new ArrayList<>();
         List<Check> dates = new ArrayList<>();
-        List<Check> containers = new ArrayList<>();
+        List<Check> arrays = new ArrayList<>();
+        List<Check> objects = new ArrayList<>();
         for (String argument : type.arguments()) {
             var choice = ClickHouseType.parse(argument);
             switch (choice.name()) {
                 case "Date", "Date32", "DateTime", "DateTime64" -> dates.add(check(choice));
-                case "Array", "Map", "Tuple", "JSON" -> containers.add(check(choice));
+                case "Array",
+                        "Point",
+                        "Ring",
+                        "LineString",
+                        "Polygon",
+                        "MultiLineString",
+                        "MultiPolygon" ->
+                        arrays.add(check(choice));
+                case "Map", "JSON" -> objects.add(check(choice));
+                case "Tuple" -> {
+                    arrays.add(check(choice));
+                    if (!choice.wrapped().label().isEmpty()) {
+                        objects.add(arrays.getLast());
+                    }
+                }
                 default -> single.add(check(choice));
             }
         }
         single.addAll(dates);
         return it -> {
             if (it.currentToken().isStructStart()) {
-                return containers.size() == 1 ? containers.getFirst().accepts(it) : skip(it);
+                List<Check> choices = it.isExpectedStartArrayToken() ? arrays : objects;
+                return choices.isEmpty()
+                        ? skip(it)
+                        : choices.size() == 1 && choices.getFirst().accepts(it);
             }
             boolean isDate = !dates.isEmpty() && ClickHouseTimes.resemblesDate(it.getText());
             for (Check choice : isDate ? dates : single) {
@@ -181,6 +200,36 @@ final class ClickHouseColumns {
             }
             return it.hasToken(JsonToken.VALUE_NULL);
         };
+    }
+
+    /** Checks the paths that declare a type, such as {@code JSON(`a.b` UInt8)}. */
+    private Check json(ClickHouseType type) {
+        Map<String, Check> typedPaths = new HashMap<>();
+        for (String argument : type.arguments()) {
+            var path = ClickHouseType.parse(argument);
+            if (!path.label().isEmpty() && !argument.startsWith("SKIP ")) {
+                typedPaths.put(path.label(), check(path));
+            }
+        }
+        return it -> acceptsPaths(it, "", typedPaths);
+    }
+
+    private static boolean acceptsPaths(
+            JsonParser value, String prefix, Map<String, Check> typedPaths) throws IOException {
+        if (!value.isExpectedStartObjectToken()
+                || typedPaths.keySet().stream().noneMatch(it -> it.startsWith(prefix))) {
+            return skip(value);
+        }
+        boolean valid = true;
+        while (valid && value.nextValue() != JsonToken.END_OBJECT) {
+            String path = prefix + value.currentName();
+            Check typed = typedPaths.get(path);
+            valid =
+                    typed == null
+                            ? acceptsPaths(value, path + ".", typedPaths)
+                            : typed.accepts(value);
+        }
+        return valid;
     }
 
     /** The server judges missing and surplus elements. */
@@ -394,6 +443,9 @@ final class ClickHouseColumns {
             case "Decimal" ->
                     ": write a number with no more digits than the column stores, or set"
                             + " round.values";
+            case "Variant" ->
+                    ": write a value that fits one of its types. An array or object must not match"
+                            + " several";
             case "Date", "Date32" -> ": write a date such as 2026-12-31, without a time of day";
             case "Time", "Time64" ->
                     ": write a time such as 23:59:59, with no more digits than the column stores";

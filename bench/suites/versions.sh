@@ -15,20 +15,23 @@ cpu_of_merge() { # PREFIX: each message of a publisher has another topic than th
     create_topic "$1" 4 DISK
     flow_cpu "$1" --topics=8
 }
+cpu_of_mqtt() { # PREFIX
+    create_topic "$1" 4 DISK
+    flow_cpu "$1"
+}
 # Loads both versions at the same time, so that changes in the machine's speed affect both alike. Records one figure for each.
-mqtt_at_once() {
+at_once() { # PROTOCOL
     local side each loads=() warmup=${WARMUP:-30} seconds=${SECONDS_EACH:-12}
     local -A numbers=([other]=1 [this]=2) brokers
     for side in other this; do
         home=${!side}
         place "${numbers[$side]}"
         start_mortise "$broker_cpu"
-        create_topic bench 4 DISK
         brokers[$side]=$pid
     done
     for side in other this; do
         place "${numbers[$side]}"
-        pid=${brokers[$side]} flow_cpu bench >> "$work/cpu-mqtt-$side.txt" &
+        pid=${brokers[$side]} "cpu_of_$1" bench >> "$work/cpu-$1-$side.txt" &
         loads+=("$!")
     done
     for each in "${loads[@]}"; do wait "$each"; done
@@ -51,14 +54,14 @@ cpu_of_kafka() { # TOPIC: after so many records that a warm broker takes them in
 cpu_of_amqp() { # QUEUE
     local before after load
     taskset -c $loader_cpu bash bench/peers/rabbitmq.sh tool "$perf_libs" -h "amqp://localhost:$amqp_port" -u "$1" -ad false -mf compact -s 100 \
-        -f persistent -c 1000 -q 1000 -z $((warmup + seconds + 2)) > "$work/perf-test.txt" 2> /dev/null &
+        -f persistent -c 1000 -q 1000 -z $((warmup + seconds + 2)) > "$work/perf-test-$pid.txt" 2> /dev/null &
     load=$!
     sleep "$warmup"
     before=$(cpu_ms "$pid")
     sleep "$seconds"
     after=$(cpu_ms "$pid")
     wait $load
-    grep -E '^[0-9.]+s ' "$work/perf-test.txt" | tail -n $((seconds + 2)) | head -n "$seconds" |
+    grep -E '^[0-9.]+s ' "$work/perf-test-$pid.txt" | tail -n $((seconds + 2)) | head -n "$seconds" |
         awk -v ms=$((after - before)) '{for (i = NF; i > 0 && $i !~ /\//; i--); rate += $4} END {printf "%.3f\n", ms * 1000 / rate}'
 }
 cpu_of_queues() { # in one process, by the benchmark of that version's own tree: it uses the kernel's classes
@@ -109,8 +112,8 @@ versions() { # HOME OF THE OTHER VERSION [mqtt | merge | kafka | amqp | queues |
     for protocol in "$@"; do
         for i in $(seq "$pairs"); do
             ((i % 2)) && sides="other this" || sides="this other"
-            if [ "$protocol" = mqtt ]; then
-                mqtt_at_once
+            if [[ $protocol =~ ^(mqtt|amqp)$ ]]; then
+                at_once "$protocol"
                 sides=""
             fi
             for side in $sides; do

@@ -22,8 +22,8 @@
         <mortise.plugin.license>Apache-2.0</mortise.plugin.license>
         <!-- The packages, with their subpackages, that the plugin loads from outside its bundle. "plugin verify" does not report them as missing. -->
         <mortise.plugin.externalPackages/>
-        <!-- The artifacts that are never nested, because the broker provides them. -->
-        <mortise.plugin.provided>mortise-spi,jspecify</mortise.plugin.provided>
+        <!-- The artifacts that are never nested, because the broker provides them or only compilers read them. -->
+        <mortise.plugin.provided>mortise-spi,checker-qual,jspecify</mortise.plugin.provided>
     </properties>
 
     <dependencies>
@@ -187,7 +187,7 @@ Import-Package: io.mortise.spi.(admin|tiered|trace);version="${range;[==,=+);${@
                 </file>
             </activation>
             <properties>
-                <mortise.plugin.provided>mortise-spi,jspecify,netty-buffer,netty-codec-base,netty-codec-compression,netty-codec-http,netty-codec-http2,netty-common,netty-handler,netty-resolver,netty-transport,netty-transport-classes-epoll,netty-transport-native-epoll,netty-transport-native-unix-common</mortise.plugin.provided>
+                <mortise.plugin.provided>mortise-spi,checker-qual,jspecify,netty-buffer,netty-codec-base,netty-codec-compression,netty-codec-http,netty-codec-http2,netty-common,netty-handler,netty-resolver,netty-transport,netty-transport-classes-epoll,netty-transport-native-epoll,netty-transport-native-unix-common</mortise.plugin.provided>
             </properties>
         </profile>
     </profiles>

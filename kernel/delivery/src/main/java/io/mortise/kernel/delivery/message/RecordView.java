@@ -480,7 +480,7 @@ public final class RecordView implements StoredMessage {
 
     @Override
     public @Nullable ByteBuf reserved(char letter) {
-        if (own.count == 0) {
+        if (!own.mayHave(letter)) {
             return null;
         }
         headerCursor.reset(buffer, headersIndex, headersEnd, headerCount);
@@ -491,8 +491,7 @@ public final class RecordView implements StoredMessage {
 
     private boolean nextReserved(char letter) {
         while (headerCursor.next()) {
-            if (ReservedHeaders.is(headerCursor)
-                    && buffer.getByte(headerCursor.nameIndex() + 2) == letter) {
+            if (ReservedHeaders.letter(headerCursor) == letter) {
                 return true;
             }
         }
@@ -528,7 +527,7 @@ public final class RecordView implements StoredMessage {
         List<Header> read = new ArrayList<>(headerCount - own.count + 1);
         headerCursor.reset(buffer, headersIndex, headersEnd, headerCount);
         while (headerCursor.next()) {
-            if (!brokerBuilt || !ReservedHeaders.is(headerCursor)) {
+            if (!brokerBuilt || ReservedHeaders.letter(headerCursor) == ReservedHeaders.NONE) {
                 read.add(
                         new Header(
                                 buffer.toString(

@@ -18,6 +18,9 @@ import io.netty.buffer.Unpooled;
  * thread-safe.
  */
 final class ReservedHeaders {
+    static final int NONE = -1;
+
+    private static final int PREFIX = 'm' << Byte.SIZE | '.';
     private static final long MILLIS_PER_SECOND = 1000;
 
     private static final ByteBuf DEADLINE =
@@ -25,6 +28,9 @@ final class ReservedHeaders {
 
     /** The number of reserved headers, including those that this class does not decode. */
     int count;
+
+    /** A bit for the letter of each reserved header, modulo 64. */
+    private long letters;
 
     int qos;
     boolean retained;
@@ -53,6 +59,7 @@ final class ReservedHeaders {
     /** Resets the values to those of a record without reserved headers. */
     void clear() {
         count = 0;
+        letters = 0;
         qos = 1;
         retained = false;
         utf8 = false;
@@ -66,14 +73,20 @@ final class ReservedHeaders {
     }
 
     /**
-     * Returns true if the cursor is at a reserved header. The result is only meaningful for batches
-     * that the broker built.
+     * Returns the letter of the reserved header at the cursor, or {@link #NONE} for another header.
+     * The result is only meaningful for batches that the broker built.
      */
-    static boolean is(HeaderCursor header) {
-        int at = header.nameIndex();
-        return header.nameLength() == 3
-                && header.buffer().getByte(at) == 'm'
-                && header.buffer().getByte(at + 1) == '.';
+    static int letter(HeaderCursor header) {
+        if (header.nameLength() != 3) {
+            return NONE;
+        }
+        int name = header.buffer().getUnsignedMedium(header.nameIndex());
+        return name >>> Byte.SIZE == PREFIX ? name & 0xFF : NONE;
+    }
+
+    /** Returns false if the record certainly lacks the reserved header with this letter. */
+    boolean mayHave(char letter) {
+        return (letters & 1L << letter) != 0;
     }
 
     /** Returns the expiry time of a record with this timestamp, or {@link Long#MAX_VALUE}. */
@@ -89,9 +102,11 @@ final class ReservedHeaders {
      */
     void load(HeaderCursor headers, boolean brokerBuilt, long timestampMillis) {
         while (headers.next()) {
-            if (brokerBuilt && is(headers)) {
+            int letter = brokerBuilt ? letter(headers) : NONE;
+            if (letter != NONE) {
                 count++;
-                load(headers, (char) headers.buffer().getByte(headers.nameIndex() + 2));
+                letters |= 1L << letter;
+                load(headers, (char) letter);
             } else if (isDeadline(headers)) {
                 deadlineMillis =
                         MessageDeadline.parse(

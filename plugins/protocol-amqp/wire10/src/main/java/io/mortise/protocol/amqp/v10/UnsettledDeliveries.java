@@ -63,7 +63,7 @@ final class UnsettledDeliveries {
             throw ConditionException.invalid(
                     "the last delivery of a disposition precedes the first");
         }
-        List<SentDelivery> found = List.copyOf(deliveries.subMap(first, true, last, true).values());
+        List<SentDelivery> found = between(first, last);
         if (state instanceof TransactionalState && found.size() <= last - first) {
             transactions.fail(
                     state,
@@ -79,5 +79,13 @@ final class UnsettledDeliveries {
                 delivery.link().fail(e);
             }
         }
+    }
+
+    private List<SentDelivery> between(long first, long last) {
+        if (first == last) { // Most clients settle each delivery separately.
+            SentDelivery only = deliveries.get(first);
+            return only == null ? List.of() : List.of(only);
+        }
+        return List.copyOf(deliveries.subMap(first, true, last, true).values());
     }
 }

@@ -82,6 +82,10 @@ final class KafkaClients {
                         .toList()) {
             admin.createTopics(some).all().get();
         }
+        // Apache Kafka's broker learns of a topic after the controller has created it.
+        while (!admin.listTopics().names().get().containsAll(names)) {
+            Thread.sleep(10);
+        }
         return names;
     }
 }

@@ -150,20 +150,21 @@
     databaseName: shop
     username: SYSDBA
     password: secret
-    query: INSERT INTO NAME VALUES (:@id, :@price, :@text)
+    query: INSERT INTO NAME VALUES (:@id, :@price, :@due, :@text)
   values: &rows
-    numbered: '{"id": %d, "price": null, "text": "%s"}'
+    numbered: '{"id": %d, "price": null, "due": null, "text": "%s"}'
     json: true
     valid:
-      - '{"id": 9007199254740993, "price": 12345678901234.5678, "text": "°€😀 ''q'' ? :@id \\"}'
-      - '{"id": -1, "price": -3, "text": ""}'
+      - '{"id": 9007199254740993, "price": 12345678901234.5678, "due": null, "text": "°€😀 ''q'' ? :@id \\"}'
+      - '{"id": -1, "price": -3, "due": "2026-01-01 12:00:00.1234", "text": ""}'
     invalid:
-      - '{"id": -2, "text": "no price"}'
-      - '{"id": -3, "price": 1, "text": "\ud83d"}'
-      - '{"id": -4.5, "price": 1, "text": "fraction"}'
-      - '{"id": -6, "price": 1.00005, "text": "five digits"}'
+      - '{"id": -2, "due": null, "text": "no price"}'
+      - '{"id": -3, "price": 1, "due": null, "text": "\ud83d"}'
+      - '{"id": -4.5, "price": 1, "due": null, "text": "fraction"}'
+      - '{"id": -6, "price": 1.00005, "due": null, "text": "five digits"}'
+      - '{"id": -7, "price": 1, "due": "2026-01-01 12:00:00.12345", "text": "five digits"}'
       # Only the server or its driver knows that this is too large.
-      - '{"id": 18446744073709551617, "price": 1, "text": "overflow"}'
+      - '{"id": 18446744073709551617, "price": 1, "due": null, "text": "overflow"}'
 
 - name: trino_sink
   plugin: connector-kafka-connect
@@ -175,5 +176,5 @@
     serverName: 127.0.0.1
     serverPort: PORT
     username: shop
-    query: INSERT INTO memory.default.NAME VALUES (:@id, :@price, :@text)
+    query: INSERT INTO memory.default.NAME VALUES (:@id, :@price, CAST(:@due AS TIMESTAMP(9)), :@text)
   values: *rows

@@ -63,7 +63,10 @@ final class FirebirdSystem extends ProcessSystem {
 
     @Override
     public void prepareSink(String place) throws Exception {
-        execute("CREATE TABLE " + place + " (id BIGINT, price DECIMAL(18, 4), text VARCHAR(1100))");
+        execute(
+                "CREATE TABLE "
+                        + place
+                        + " (id BIGINT, price DECIMAL(18, 4), due TIMESTAMP, text VARCHAR(1100))");
     }
 
     @Override
@@ -71,17 +74,18 @@ final class FirebirdSystem extends ProcessSystem {
         List<String> rows = new ArrayList<>();
         String output =
                 execute(
-                        "SELECT '<' || id || '|' || COALESCE(price || '', '') || '|' || text || '>'"
-                                + " FROM "
+                        "SELECT '<' || id || '|' || COALESCE(price || '', '') || '|'"
+                                + " || COALESCE(due || '', '') || '|' || text || '>' FROM "
                                 + place);
         for (String line : output.lines().filter(it -> it.contains("<")).toList()) {
             String[] columns =
-                    line.substring(line.indexOf('<') + 1, line.lastIndexOf('>')).split("\\|", 3);
+                    line.substring(line.indexOf('<') + 1, line.lastIndexOf('>')).split("\\|", 4);
             rows.add(
                     JSON.createObjectNode()
                             .put("id", Long.parseLong(columns[0]))
                             .put("price", columns[1].isEmpty() ? null : new BigDecimal(columns[1]))
-                            .put("text", columns[2])
+                            .put("due", columns[2].isEmpty() ? null : columns[2])
+                            .put("text", columns[3])
                             .toString());
         }
         return rows;

@@ -67,13 +67,17 @@ final class TrinoSystem extends HttpApiSystem {
         query(
                 "CREATE TABLE memory.default."
                         + place
-                        + " (id BIGINT, price DECIMAL(18, 4), text VARCHAR(1100))");
+                        + " (id BIGINT, price DECIMAL(18, 4), due TIMESTAMP(4), text"
+                        + " VARCHAR(1100))");
     }
 
     @Override
     public List<String> read(String place) throws Exception {
         List<String> rows = new ArrayList<>();
-        for (JsonNode row : query("SELECT id, price, text FROM memory.default." + place)) {
+        for (JsonNode row :
+                query(
+                        "SELECT id, price, CAST(due AS VARCHAR), text FROM memory.default."
+                                + place)) {
             rows.add(
                     JSON.createObjectNode()
                             .put("id", row.required(0).asLong())
@@ -82,7 +86,8 @@ final class TrinoSystem extends HttpApiSystem {
                                     row.required(1).isNull()
                                             ? null
                                             : new BigDecimal(row.required(1).asText()))
-                            .put("text", row.required(2).asText())
+                            .put("due", row.required(2).textValue())
+                            .put("text", row.required(3).asText())
                             .toString());
         }
         return rows;

@@ -100,12 +100,13 @@ final class CamelRoute implements AutoCloseable {
     }
 
     /** Reads the columns of a table through the data source of a SQL sink. */
-    List<FractionCheck.Column> describe(String table) throws Exception {
+    List<FractionCheck.Column> describe(String table, int secondDigits) throws Exception {
         List<FractionCheck.Column> columns = new ArrayList<>();
         run(
                 () -> {
                     try (Connection connection = (Connection) get(dataSource(), "getConnection")) {
-                        return columns.addAll(FractionCheck.describe(connection, table));
+                        return columns.addAll(
+                                FractionCheck.describe(connection, table, secondDigits));
                     }
                 });
         return columns;

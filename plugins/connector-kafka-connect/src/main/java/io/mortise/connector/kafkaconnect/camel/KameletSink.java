@@ -93,7 +93,9 @@ final class KameletSink extends KameletConnector implements SinkConnector {
 
         private FractionCheck fractionCheck(Settings settings) {
             var query = new QueryTargets(settings.text("query"));
-            return new FractionCheck(query, () -> requireNonNull(route).describe(query.table()));
+            int secondDigits = kamelet.review("secondDigits").asInt();
+            return new FractionCheck(
+                    query, () -> requireNonNull(route).describe(query.table(), secondDigits));
         }
 
         @Override

@@ -393,6 +393,7 @@ camel-firebird:
     kamelet: postgresql-sink
     tested: true
     body: row
+    secondDigits: 4
     settings: {serverName: *name, serverPort: *number, databaseName: *directory, username: *user, password: *secret, query: *sql}
     set:
       /definition/title: Firebird

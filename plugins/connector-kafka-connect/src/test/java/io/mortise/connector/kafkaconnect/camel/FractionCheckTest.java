@@ -18,7 +18,7 @@ import java.util.Map;
 
 class FractionCheckTest {
     private static final List<Column> COLUMNS =
-            List.of(new Column("ID", 0), new Column("PRICE", 2));
+            List.of(new Column("ID", 0, false), new Column("PRICE", 2, false));
 
     private static FractionCheck check(String sql) {
         var query = new QueryTargets(sql);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
+import io.mortise.kernel.routing.LaterTopicChanges;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Topics.TopicListener;
 
@@ -30,7 +31,9 @@ final class TopicListeners {
     synchronized Registration add(
             Executor executor, TopicListener listener, Collection<BrokerTopic> present) {
         Registered added = new Registered(executor, listener);
-        present.forEach(topic -> notifyListener(added, it -> it.changed(topic)));
+        if (!(listener instanceof LaterTopicChanges)) {
+            present.forEach(topic -> notifyListener(added, it -> it.changed(topic)));
+        }
         registered.add(added);
         return () -> remove(added);
     }

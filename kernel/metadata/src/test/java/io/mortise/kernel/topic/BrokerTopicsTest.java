@@ -10,6 +10,7 @@ import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.Shards;
+import io.mortise.kernel.routing.LaterTopicChanges;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
@@ -444,6 +445,26 @@ final class BrokerTopicsTest {
         await(topics.delete(fresh.id()));
         assertThat(heard)
                 .containsExactly("changed old 1", "changed new 1", "changed new 2", "deleted old");
+    }
+
+    @Test
+    void listenerForLaterChangesIsNotNotifiedOfExistingTopics() {
+        await(topics.create(spec("old", 1, Map.of())));
+        List<String> heard = new CopyOnWriteArrayList<>();
+        var listener =
+                new LaterTopicChanges() {
+                    @Override
+                    public void changed(Topic topic) {
+                        heard.add(topic.name());
+                    }
+
+                    @Override
+                    public void deleted(Topic topic) {}
+                };
+        try (var _ = topics.onChange(Runnable::run, listener)) {
+            await(topics.create(spec("new", 1, Map.of())));
+        }
+        assertThat(heard).containsExactly("new");
     }
 
     /** A change costs the same among few topics and many, and a restart finds them all. */

@@ -5,6 +5,7 @@ package io.mortise.kernel.delivery.feed;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.routing.AddressMapping;
+import io.mortise.kernel.routing.LaterTopicChanges;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.spi.Registration;
@@ -32,7 +33,7 @@ import java.util.function.Predicate;
  * level can match, and of the catch-all topic. A topic that is created later is read from its
  * beginning. Confined to that event loop.
  */
-public final class Feeds implements Topics.TopicListener {
+public final class Feeds implements LaterTopicChanges {
     private static final long RETRY_NANOS = 50_000_000L;
 
     private final DeliveryLoop owner;
@@ -80,12 +81,15 @@ public final class Feeds implements Topics.TopicListener {
         } else {
             literal.merge(first, 1, Integer::sum);
         }
+        boolean isFirst = changes == null;
+        if (isFirst) {
+            changes = topics.onChange(owner.turn().loop(), this);
+        }
         // after the first wildcard filter, all topics are already open
         if (!TopicSelection.isWildcard(first) || wildcards == 1) {
             open(first);
         }
-        if (changes == null) {
-            changes = topics.onChange(owner.turn().loop(), this);
+        if (isFirst) {
             owner.services().order().register(owner.tenant(), owner.runner());
         }
     }

@@ -10,6 +10,7 @@ import io.mortise.kernel.delivery.append.PartitionWriter;
 import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.append.TopicRoute;
 import io.mortise.kernel.routing.AddressMapping;
+import io.mortise.kernel.routing.LaterTopicChanges;
 import io.mortise.kernel.routing.PartitionQuota;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.Stages;
@@ -21,7 +22,6 @@ import io.mortise.spi.Remedy;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.broker.Topics;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
  * not a valid topic name maps to the catch-all topic, and a missing topic is created. Confined to
  * that event loop.
  */
-public final class TopicRoutes implements Topics.TopicListener {
+public final class TopicRoutes implements LaterTopicChanges {
     private static final Logger LOG = LoggerFactory.getLogger(TopicRoutes.class);
     private static final int MAX_ROUTES = 16 * 1024;
     private static final long QUOTA_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);

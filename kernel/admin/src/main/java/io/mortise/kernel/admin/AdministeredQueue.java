@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -120,9 +121,10 @@ public record AdministeredQueue(
         return unlessDeleted(queue.knownCounts(Runnable::run));
     }
 
-    /** Returns how many messages of a queue are in a topic. Blocks. */
-    static long pendingIn(NamedQueue queue, Topic topic) {
-        return Objects.requireNonNullElse(unlessDeleted(queue.pendingIn(topic, Runnable::run)), 0L);
+    /** Asks a queue how many of its messages are in a topic. The supplier waits for the answer. */
+    static LongSupplier pendingIn(NamedQueue queue, Topic topic) {
+        CompletionStage<Long> answer = queue.pendingIn(topic, Runnable::run);
+        return () -> Objects.requireNonNullElse(unlessDeleted(answer), 0L);
     }
 
     private static <T> @Nullable T unlessDeleted(CompletionStage<T> answer) {

@@ -11,7 +11,10 @@ import io.mortise.spi.queue.QueueCounts;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +23,9 @@ import java.util.stream.Stream;
  */
 public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningProtocols protocols)
         implements TopicReaders {
+    /** Asking several queues at once saves two thread switches for each. */
+    private static final int QUEUES_AT_ONCE = 128;
+
     @Override
     public String noun() {
         return "queue";
@@ -32,23 +38,28 @@ public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningPro
 
     @Override
     public void list(AdminCall call, Topic topic, Page<Reader> page) {
-        for (NamedQueue queue : AdministeredQueue.all(queues, topic.tenant())) {
-            String name = queue.spec().name();
-            String key = "queue/" + name;
-            if (page.wants(key)
-                    && page.matches(name)
-                    && AdministeredQueue.isVisible(call, queue, protocols)) {
-                Reader reader = reader(queue, topic);
-                if (reader != null) {
-                    page.offer(key, reader);
-                }
-            }
-        }
+        record Asked(NamedQueue queue, LongSupplier pending) {}
+        AdministeredQueue.all(queues, topic.tenant()).stream()
+                .filter(it -> page.wants(key(it)) && page.matches(it.spec().name()))
+                .filter(it -> AdministeredQueue.isVisible(call, it, protocols))
+                .map(it -> new Asked(it, AdministeredQueue.pendingIn(it, topic)))
+                .gather(Gatherers.windowFixed(QUEUES_AT_ONCE))
+                .flatMap(List::stream)
+                .forEach(
+                        it -> {
+                            Reader reader = reader(it.queue(), topic, it.pending().getAsLong());
+                            if (reader != null) {
+                                page.offer(key(it.queue()), reader);
+                            }
+                        });
+    }
+
+    private static String key(NamedQueue queue) {
+        return "queue/" + queue.spec().name();
     }
 
     /** Returns null if the queue does not read the topic. */
-    private @Nullable Reader reader(NamedQueue queue, Topic topic) {
-        long pending = AdministeredQueue.pendingIn(queue, topic);
+    private @Nullable Reader reader(NamedQueue queue, Topic topic, long pending) {
         boolean stream = AdministeredQueue.isStreamOver(queue, topic, protocols);
         boolean reads = pending > 0 || stream || matches(queue, topic);
         QueueCounts counts = reads ? AdministeredQueue.counts(queue) : null;
@@ -76,7 +87,7 @@ public record QueueReaders(BrokerTopics topics, QueueRegistry queues, RunningPro
     }
 
     private @Nullable Dependent dependent(NamedQueue queue, Topic topic) {
-        long pending = AdministeredQueue.pendingIn(queue, topic);
+        long pending = AdministeredQueue.pendingIn(queue, topic).getAsLong();
         if (pending > 0) {
             return new Dependent(queue.spec().name(), pending + " pending");
         }

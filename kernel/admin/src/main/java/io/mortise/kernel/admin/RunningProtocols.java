@@ -20,15 +20,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * The running protocol plugins, for looking up the optional interfaces that they implement besides
  * {@link Protocol}. Thread-safe.
  */
 public final class RunningProtocols {
+    /** Asking for several groups at once saves two thread switches for each. */
+    private static final int GROUPS_AT_ONCE = 32;
+
     private static final String PREFIX = "protocol-";
 
     private record Run(String name, Protocol protocol) {}
@@ -48,7 +54,7 @@ public final class RunningProtocols {
     }
 
     /**
-     * Reads a tenant's consumer groups one after the other. Blocks.
+     * Reads a tenant's consumer groups, a few at a time. Blocks.
      *
      * @param wanted selects groups by protocol and name before they are read
      * @param visitor receives each group with the name of its protocol
@@ -59,22 +65,24 @@ public final class RunningProtocols {
             BiConsumer<String, Group> visitor) {
         for (var protocol : with(ConsumerGroups.class).entrySet()) {
             ConsumerGroups owner = protocol.getValue();
-            for (String name : owner.groupNames(tenant).toCompletableFuture().join()) {
-                Group group =
-                        wanted.test(protocol.getKey(), name)
-                                ? findGroup(owner, tenant, name)
-                                : null;
-                if (group != null) {
-                    visitor.accept(protocol.getKey(), group);
-                }
-            }
+            owner.groupNames(tenant).toCompletableFuture().join().stream()
+                    .filter(name -> wanted.test(protocol.getKey(), name))
+                    .map(name -> owner.group(tenant, name))
+                    .gather(Gatherers.windowFixed(GROUPS_AT_ONCE))
+                    .flatMap(List::stream)
+                    .flatMap(asked -> Stream.ofNullable(unlessUnknown(asked)))
+                    .forEach(group -> visitor.accept(protocol.getKey(), group));
         }
     }
 
     /** Returns a protocol's group, or null if it does not exist. Blocks. */
     public static @Nullable Group findGroup(ConsumerGroups owner, TenantId tenant, String name) {
+        return unlessUnknown(owner.group(tenant, name));
+    }
+
+    private static @Nullable Group unlessUnknown(CompletionStage<Group> asked) {
         try {
-            return owner.group(tenant, name).toCompletableFuture().join();
+            return asked.toCompletableFuture().join();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof RefusedException refused
                     && refused.refusal().reason() == Reason.UNKNOWN_RESOURCE) {

@@ -125,15 +125,18 @@ public final class PendingMessages {
                         .add(query);
             }
         }
+        Set<Query> wildcards = byFirstLevel.getOrDefault("#", Set.of());
         for (Topic topic : topics) {
-            Set<Query> candidates = new LinkedHashSet<>(byFirstLevel.getOrDefault("#", Set.of()));
-            candidates.addAll(
+            Collection<Query> named =
                     topic.name().equals(TopicNames.CATCH_ALL)
                             ? queries
-                            : byFirstLevel.getOrDefault(topic.name(), Set.of()));
-            for (int i = 0;
-                    i < topic.partitionCount() && !candidates.isEmpty() && !topic.internal();
-                    i++) {
+                            : byFirstLevel.getOrDefault(topic.name(), Set.of());
+            if ((wildcards.isEmpty() && named.isEmpty()) || topic.internal()) {
+                continue;
+            }
+            Set<Query> candidates = new LinkedHashSet<>(wildcards);
+            candidates.addAll(named);
+            for (int i = 0; i < topic.partitionCount(); i++) {
                 Partition partition = topic.partition(i);
                 if (partition != null && partition.highWatermark() > partition.logStartOffset()) {
                     count(partition, candidates, max);

@@ -85,7 +85,16 @@ public final class Generations {
 
     /** Returns true if the partition cannot be read without {@code engine}. Thread-safe. */
     public boolean needs(String engine) {
-        return neededEngines().anyMatch(engine::equals);
+        GenerationList known = list;
+        if (known == null) {
+            return log.settings().engine().equals(engine);
+        }
+        for (var generation : known.live()) { // A stream is too slow for scans of all partitions.
+            if (generation.engine().equals(engine)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the engine of each generation that has records. Thread-safe. */

@@ -14,11 +14,13 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
 import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -115,6 +117,8 @@ class PulsarSinkKitTest extends SinkConnectorTck {
     @Test
     void messageThatOnlyTheServerRefusesIsRejected() throws Exception {
         pulsar.limitMessageSize(target, 1_000);
+        // The server applies a topic's policy after it has answered the request.
+        Await.until("the limit", () -> refusesLargeMessage(0) && refusesLargeMessage(1));
         var settings = new HashMap<>(settings());
         settings.put("errors.tolerance", "all");
         try (var harness = new SinkHarness(new PulsarSink(), "limited", settings, topic());
@@ -125,6 +129,16 @@ class PulsarSinkKitTest extends SinkConnectorTck {
             run.finish();
             assertThat(run.rejected()).map(it -> it.source().offset()).containsExactly(1L);
             assertThat(arrived()).containsExactly(0L, 2L);
+        }
+    }
+
+    private boolean refusesLargeMessage(int partition) {
+        String topic = target + "-partition-" + partition;
+        try (var producer = client.newProducer().topic(topic).enableBatching(false).create()) {
+            producer.send(new byte[2_000]);
+            return false;
+        } catch (PulsarClientException e) {
+            return e instanceof PulsarClientException.NotAllowedException;
         }
     }
 

@@ -66,6 +66,7 @@ class ConnectorCyclesTest {
                 .map(it -> Named.of(it.getKey(), it.getValue()));
     }
 
+    /** Engines, protocols and the schema registry are in the same folder, but run no connector. */
     @Test
     void everyOfferedBundleHasARoute() throws IOException {
         String version = System.getProperty("mortise.version");
@@ -75,7 +76,7 @@ class ConnectorCyclesTest {
                         .toList();
         assertThat(Shipped.jars("connectors"))
                 .map(it -> it.getFileName().toString())
-                .filteredOn(it -> !it.matches("mortise-(storage|protocol)-.*"))
+                .filteredOn(it -> !it.matches("mortise-(storage|protocol|schema-registry)-.*"))
                 .isNotEmpty()
                 .isSubsetOf(covered);
     }

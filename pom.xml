@@ -1480,6 +1480,8 @@
                                 <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
                                 <excludedScopes>provided,test,system</excludedScopes>
                                 <excludedGroups>^io\.mortise$</excludedGroups>
+                                <!-- No bundle nests these annotations. -->
+                                <excludedArtifacts>checker-qual</excludedArtifacts>
                                 <failOnMissing>${mortise.strict}</failOnMissing>
                                 <failOnBlacklist>${mortise.strict}</failOnBlacklist>
                                 <useMissingFile>false</useMissingFile>

@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -30,10 +31,13 @@ final class SignatureFile {
             String text =
                     bytes.length == BYTES
                             ? Base64.getUrlEncoder().encodeToString(bytes)
-                            : new String(bytes, StandardCharsets.US_ASCII).strip();
+                            : FileText.read(new ByteArrayInputStream(bytes)).strip();
             return "&signature=" + BrokerCommand.encoded(text);
         } catch (NoSuchFileException unsigned) {
             return "";
+        } catch (CharacterCodingException malformed) {
+            throw CommandFailure.refused(
+                    signature + " is neither the 64 bytes of a signature nor their base64 text");
         } catch (IOException unreadable) {
             throw CommandFailure.unreadable(signature, unreadable);
         }

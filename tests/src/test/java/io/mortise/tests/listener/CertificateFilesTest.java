@@ -94,6 +94,8 @@ class CertificateFilesTest {
         String all = "\uFEFFsubject=a\n" + text("a.key") + text("a.crt") + text("ca.crt");
         Files.writeString(folder.resolve("all.pem"), all.replace("\n", "\r\n"));
         assertThatCode(builder("all.pem", "all.pem")::check).doesNotThrowAnyException();
+        Files.writeString(folder.resolve("all.pem"), all, StandardCharsets.UTF_16LE);
+        assertThatCode(builder("all.pem", "all.pem")::check).doesNotThrowAnyException();
     }
 
     @Test

@@ -73,6 +73,9 @@ final class KeyReader {
      * @throws IOException if the text is not a key set
      */
     static KeySet read(String text, boolean local) throws IOException {
+        if (text.indexOf(0) >= 0) {
+            throw new IOException("it is not UTF-8 text: save it as UTF-8");
+        }
         // Some issuers repeat their keys as PEM in further members of a JWKS.
         boolean isJwks = text.stripLeading().startsWith("{") && text.contains("\"kty\"");
         if (!isJwks && PemText.isWithdrawn(text) && (local || !text.isBlank())) {

@@ -5,6 +5,7 @@ package io.mortise.kernel;
 
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.security.Roles;
 import io.mortise.kernel.security.SigningSecretGuard;
@@ -16,11 +17,14 @@ import io.mortise.spi.security.UserStore.StoredUser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Names the logins that an operator should review before data of 0.9.0 is upgraded. */
 final class LoginNotes {
     private static final Set<String> ANONYMOUS_PRINCIPALS = Set.of("User:ANONYMOUS", "User:*");
+
+    /** These plugins run only if they have settings. */
+    private static final Set<String> SHIPPED_EXTERNAL_LOGINS =
+            Set.of("auth-jwt", "auth-ldap", "auth-http", "auth-jdbc");
 
     private LoginNotes() {}
 
@@ -29,8 +33,10 @@ final class LoginNotes {
         List<String> notes = new ArrayList<>();
         boolean external =
                 ListenerGuard.hasCertificateLogins(config)
-                        || Stream.of("auth-jwt", "auth-ldap", "auth-http", "auth-jdbc")
-                                .anyMatch(it -> !config.plugin(it).settings().isEmpty());
+                        || SHIPPED_EXTERNAL_LOGINS.stream()
+                                .anyMatch(it -> !config.plugin(it).settings().isEmpty())
+                        || image.plugins().values().stream()
+                                .anyMatch(LoginNotes::isThirdPartyAuthenticator);
         if (external && image.users().isEmpty() && image.rules().isEmpty()) {
             notes.add(
                     "an external login is configured, but there is no rule, so clients will be"
@@ -80,6 +86,13 @@ final class LoginNotes {
             }
         }
         return notes;
+    }
+
+    private static boolean isThirdPartyAuthenticator(PluginEntry plugin) {
+        return plugin.kind().equals("auth")
+                && plugin.wanted() == PluginEntry.DesiredState.ACTIVE
+                && !plugin.id().equals("auth-builtin")
+                && !SHIPPED_EXTERNAL_LOGINS.contains(plugin.id());
     }
 
     private static boolean allowsAnonymousClients(AccessRule rule) {

@@ -11,6 +11,7 @@ import io.mortise.kernel.config.Role;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.PluginPut;
 import io.mortise.kernel.metadata.MetadataRecord.RulePut;
 import io.mortise.kernel.metadata.MetadataRecord.UserPut;
 import io.mortise.spi.TenantId;
@@ -56,6 +57,24 @@ final class LoginNotesTest {
                 .singleElement()
                 .asString()
                 .contains("there is no rule");
+    }
+
+    @Test
+    void anInstalledAuthenticatorCountsAsAnExternalLogin() throws Exception {
+        MetadataRecord installed = authenticator("my-keys", "ACTIVE");
+
+        assertThat(notes("", installed)).singleElement().asString().contains("there is no rule");
+        assertThat(notes("", installed, ANONYMOUS_RULE))
+                .singleElement()
+                .asString()
+                .contains("unknown user name");
+        assertThat(notes("", authenticator("my-keys", "STOPPED"))).isEmpty();
+        assertThat(notes("", authenticator("auth-builtin", "ACTIVE"))).isEmpty();
+        assertThat(notes("", authenticator("auth-jwt", "ACTIVE"))).isEmpty();
+    }
+
+    private static MetadataRecord authenticator(String id, String wanted) {
+        return new PluginPut(id, "auth", "1.0.0", "sha256:" + "0".repeat(64), wanted, true);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.mortise.kernel.config.ConnectorsRole;
 import io.mortise.kernel.config.Features;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.listener.InProcessDialer;
+import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PresentPlugins;
 import io.mortise.kernel.runtime.Heap;
@@ -334,9 +335,10 @@ public final class EmbeddedBroker implements AutoCloseable {
                 throw options.invalidStateIndex(
                         "no storage plugin has an engine of that name that keeps ordered keys");
             }
-            List<String> notes = new ArrayList<>(present.missing(StoredDataCheck.run(options)));
+            MetadataImage stored = StoredDataCheck.run(options);
+            List<String> notes = new ArrayList<>(present.missing(stored));
             notes.addAll(present.check(checked));
-            notes.addAll(present.unloadable(options.offeredBundles()));
+            notes.addAll(present.unloadable(options.offeredBundles(), stored));
             notes.addAll(connectorSecrets.notes());
             if (usersFile != null) {
                 notes.addAll(SigningSecretGuard.checkBeforeStart(usersFile));

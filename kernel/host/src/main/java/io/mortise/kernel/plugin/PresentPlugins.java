@@ -107,18 +107,26 @@ public final class PresentPlugins {
     }
 
     /** Returns a message for each installed jar that this broker cannot load. */
-    public List<String> unloadable(OfferedBundles offered) {
+    public List<String> unloadable(OfferedBundles offered, MetadataImage image) {
         List<String> messages = new ArrayList<>();
         for (BundleFile file : installedFiles) {
             String id = file.contents().descriptor().id();
             try {
                 StandaloneBundle.verify(file);
             } catch (RefusedException refused) {
-                String effect =
-                        shippedIds.contains(id) || offered.ids().contains(id)
-                                ? "Unless it is pinned or signed, this broker's own version runs"
-                                        + " instead"
-                                : "Its data is kept until you run 'mortise plugin upgrade FILE'";
+                PluginEntry entry = image.plugins().find(id);
+                String effect;
+                if (!shippedIds.contains(id) && !offered.ids().contains(id)) {
+                    effect = "Its data is kept until you run 'mortise plugin upgrade FILE'";
+                } else if (entry != null && entry.pinned()) {
+                    effect =
+                            "It is pinned, so it fails until you run 'mortise plugin upgrade "
+                                    + id
+                                    + "'";
+                } else {
+                    effect =
+                            "Unless it is pinned or signed, this broker's own version runs instead";
+                }
                 messages.add(
                         "data/plugins/%s cannot be loaded: %s. %s"
                                 .formatted(file.shortName(), refused.refusal().message(), effect));

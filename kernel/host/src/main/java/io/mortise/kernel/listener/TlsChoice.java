@@ -12,21 +12,29 @@ import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 
 import javax.net.ssl.SSLException;
 
 /**
  * Chooses a connection's TLS implementation by its ClientHello, and replaces itself with that
- * handler. Devices with small buffers ask for short records (RFC 6066, section 4), which only the
- * JDK sends.
+ * handler. BoringSSL serves only clients that offer a common group and signature scheme. The JDK
+ * decides about the others, because it has further groups, and refuses the signatures with SHA-1
+ * that BoringSSL would make. It also serves devices that ask for short records (RFC 6066, section
+ * 4), which only it sends.
  */
 final class TlsChoice extends SslClientHelloHandler<SslContext> {
     private static final int MAX_BUFFERED_BYTES = 128 << 10;
     private static final int VERSION_AND_RANDOM_BYTES = 34;
     private static final int MAX_FRAGMENT_LENGTH_EXTENSION = 1;
+    private static final int SUPPORTED_GROUPS_EXTENSION = 10;
+    private static final int SIGNATURE_ALGORITHMS_EXTENSION = 13;
+
+    /** P-256, P-384 and X25519 (RFC 8446, section 4.2.7). */
+    private static final Set<Integer> GROUPS = Set.of(0x0017, 0x0018, 0x001D);
 
     private final SslContext jdk;
-    private final SslContext boringSsl;
+    private final TlsContexts.BoringSsl boringSsl;
     private final Runnable next;
 
     /**
@@ -34,7 +42,7 @@ final class TlsChoice extends SslClientHelloHandler<SslContext> {
      *
      * @param next adds the handlers that follow TLS
      */
-    TlsChoice(SslContext jdk, SslContext boringSsl, Runnable next) {
+    TlsChoice(SslContext jdk, TlsContexts.BoringSsl boringSsl, Runnable next) {
         super(MAX_BUFFERED_BYTES);
         this.jdk = jdk;
         this.boringSsl = boringSsl;
@@ -55,27 +63,45 @@ final class TlsChoice extends SslClientHelloHandler<SslContext> {
     protected Future<SslContext> lookup(ChannelHandlerContext ctx, @Nullable ByteBuf hello) {
         return hello == null || needsJdk(hello.slice())
                 ? ctx.executor().newSucceededFuture(jdk)
-                : TlsHandshakes.awaitTurn(ctx.executor(), boringSsl);
+                : TlsHandshakes.awaitTurn(ctx.executor(), boringSsl.context());
     }
 
-    /** Returns true if a ClientHello asks for short records, or cannot be parsed. */
-    private static boolean needsJdk(ByteBuf hello) {
+    /** Returns true if a ClientHello is not for BoringSSL, or cannot be parsed. */
+    private boolean needsJdk(ByteBuf hello) {
         try {
             hello.skipBytes(VERSION_AND_RANDOM_BYTES);
             hello.skipBytes(hello.readUnsignedByte()); // The session id.
             hello.skipBytes(hello.readUnsignedShort()); // The cipher suites.
             hello.skipBytes(hello.readUnsignedByte()); // The compression methods.
             ByteBuf extensions = hello.readSlice(hello.readUnsignedShort());
+            boolean hasGroup = false;
+            boolean hasSignature = false;
             while (extensions.isReadable()) {
-                if (extensions.readUnsignedShort() == MAX_FRAGMENT_LENGTH_EXTENSION) {
+                int type = extensions.readUnsignedShort();
+                ByteBuf body = extensions.readSlice(extensions.readUnsignedShort());
+                if (type == MAX_FRAGMENT_LENGTH_EXTENSION) {
                     return true;
+                } else if (type == SUPPORTED_GROUPS_EXTENSION) {
+                    hasGroup = offersAny(body, GROUPS);
+                } else if (type == SIGNATURE_ALGORITHMS_EXTENSION) {
+                    hasSignature = offersAny(body, boringSsl.signatureSchemes());
                 }
-                extensions.skipBytes(extensions.readUnsignedShort());
             }
-            return false;
+            return !hasGroup || !hasSignature;
         } catch (IndexOutOfBoundsException _) {
             return true;
         }
+    }
+
+    /** Returns true if an extension's list of 16-bit codes has one of the wanted ones. */
+    private static boolean offersAny(ByteBuf extension, Set<Integer> wanted) {
+        ByteBuf offered = extension.readSlice(extension.readUnsignedShort());
+        while (offered.isReadable()) {
+            if (wanted.contains(offered.readUnsignedShort())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import javax.net.ssl.SSLEngine;
@@ -28,11 +29,32 @@ import javax.net.ssl.SSLException;
 /**
  * The TLS implementations that serve a port.
  *
- * @param boringSsl null if that library is absent, or if it would refuse clients that the JDK
- *     accepts
+ * @param boringSsl null if that library is absent, would refuse clients that the JDK accepts, or
+ *     would use a cipher suite that the JDK's security properties disable
  */
-record TlsContexts(SslContext jdk, @Nullable SslContext boringSsl) {
-    private static final Set<String> BORING_SSL_KEYS = Set.of("RSA", "EC");
+record TlsContexts(SslContext jdk, @Nullable BoringSsl boringSsl) {
+    /**
+     * The context of BoringSSL.
+     *
+     * @param signatureSchemes the codes of the schemes for the server's key that it prefers to
+     *     those with SHA-1
+     */
+    record BoringSsl(SslContext context, Set<Integer> signatureSchemes) {}
+
+    /**
+     * The schemes with SHA-256, SHA-384 or SHA-512 for each kind of key (RFC 8446, section 4.2.3).
+     */
+    private static final Map<String, Set<Integer>> SIGNATURE_SCHEMES =
+            Map.of(
+                    "RSA", Set.of(0x0401, 0x0501, 0x0601, 0x0804, 0x0805, 0x0806),
+                    "EC", Set.of(0x0403, 0x0503, 0x0603));
+
+    /** The suites of TLS 1.3, which cannot be disabled in BoringSSL. */
+    private static final List<String> FIXED_SUITES =
+            List.of(
+                    "TLS_AES_128_GCM_SHA256",
+                    "TLS_AES_256_GCM_SHA384",
+                    "TLS_CHACHA20_POLY1305_SHA256");
 
     /** gRPC requires ALPN. A client that also offers HTTP/1.1 uses that. */
     private static final ApplicationProtocolConfig ALPN =
@@ -46,11 +68,14 @@ record TlsContexts(SslContext jdk, @Nullable SslContext boringSsl) {
     /** Returns the contexts of a port that asks for no client certificates. */
     static TlsContexts of(PrivateKey key, X509Certificate[] chain) throws SSLException {
         SslContext jdk = builder(key, chain, SslProvider.JDK).build();
-        if (!BORING_SSL_KEYS.contains(key.getAlgorithm()) || !OpenSsl.isAvailable()) {
-            return new TlsContexts(jdk, null);
-        }
+        Set<Integer> schemes = SIGNATURE_SCHEMES.get(key.getAlgorithm());
         // The JDK's security properties restrict both implementations.
         SSLEngine allowed = jdk.newEngine(ByteBufAllocator.DEFAULT);
+        if (schemes == null
+                || !List.of(allowed.getSupportedCipherSuites()).containsAll(FIXED_SUITES)
+                || !OpenSsl.isAvailable()) {
+            return new TlsContexts(jdk, null);
+        }
         SslContext boringSsl =
                 builder(key, chain, SslProvider.OPENSSL)
                         .protocols(allowed.getEnabledProtocols())
@@ -60,7 +85,7 @@ record TlsContexts(SslContext jdk, @Nullable SslContext boringSsl) {
                         .build();
         ((OpenSslSessionContext) boringSsl.sessionContext())
                 .setTicketKeys(new OpenSslSessionTicketKey[0]);
-        return new TlsContexts(jdk, boringSsl);
+        return new TlsContexts(jdk, new BoringSsl(boringSsl, schemes));
     }
 
     /**

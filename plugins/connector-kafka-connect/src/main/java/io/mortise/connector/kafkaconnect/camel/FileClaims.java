@@ -386,8 +386,8 @@ final class FileClaims implements Reflection.Methods {
             throws Exception {
         var _ = createFolder(operations, folder); // An operator may have removed it to free space.
         String name = original(path.substring(path.lastIndexOf('/') + 1));
-        // A rename would replace an existing file. Looking for one lists the whole folder, which is
-        // too slow for the default folder, because nobody may ever empty that.
+        // A rename would replace an existing file. Looking for one lists the whole folder, so the
+        // default folder, which can grow without limit, always gets a unique name instead.
         if (moveTo.isEmpty() || (boolean) get(operations, "existsFile", folder + "/" + name)) {
             name = FileIntake.alternativeName(name, random);
         }

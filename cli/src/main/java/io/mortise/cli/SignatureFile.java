@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli;
 
+import org.yaml.snakeyaml.reader.UnicodeReader;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +33,9 @@ final class SignatureFile {
             String text =
                     bytes.length == BYTES
                             ? Base64.getUrlEncoder().encodeToString(bytes)
-                            : FileText.read(new ByteArrayInputStream(bytes)).strip();
+                            : new UnicodeReader(new ByteArrayInputStream(bytes))
+                                    .readAllAsString()
+                                    .strip();
             return "&signature=" + BrokerCommand.encoded(text);
         } catch (NoSuchFileException unsigned) {
             return "";

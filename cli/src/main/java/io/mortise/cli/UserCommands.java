@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -140,7 +141,7 @@ final class UserCommands {
 
         private static String fromStdin() {
             try {
-                String text = FileText.read(System.in);
+                String text = new UnicodeReader(System.in).readAllAsString();
                 return text.replaceFirst("\\R+\\z", ""); // Spaces may be part of the secret.
             } catch (CharacterCodingException malformed) {
                 throw CommandFailure.misused("the password is not UTF-8 text: save it as UTF-8");

@@ -80,6 +80,11 @@ public final class Main {
                 (thread, thrown) ->
                         LoggerFactory.getLogger(Main.class)
                                 .error("Uncaught exception in a broker thread", thrown));
+        if (java.util.logging.Logger.getLogger("").getHandlers().length == 0) {
+            System.err.println(
+                    "mortise: logging.properties sets no 'handlers', so nothing is logged. It must"
+                            + " be saved as ASCII or UTF-8, without a byte order mark");
+        }
         String fault = LogFormat.fault();
         int code = fault == null ? run(arguments) : failed(2, fault);
         if (code != 0) {

@@ -2,16 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import io.mortise.kernel.config.ConfigText;
-
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.HexFormat;
 import java.util.Set;
 import java.util.logging.LogManager;
 
@@ -41,20 +33,6 @@ public final class ShutdownSafeLogging extends LogManager {
     static void end() {
         ended = true;
         getLogManager().reset();
-    }
-
-    /** The JDK reads only ISO 8859-1, and would find no handler in a file that Windows saved. */
-    @Override
-    public void readConfiguration(InputStream in) throws IOException {
-        var escaped = new StringBuilder();
-        for (char c : ConfigText.decodedOrLatin1(in.readAllBytes()).toCharArray()) {
-            if (c <= 0xFF) {
-                escaped.append(c);
-            } else {
-                escaped.append("\\u").append(HexFormat.of().toHexDigits(c));
-            }
-        }
-        super.readConfiguration(new ByteArrayInputStream(escaped.toString().getBytes(ISO_8859_1)));
     }
 
     @Override

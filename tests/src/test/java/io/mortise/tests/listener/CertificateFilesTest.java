@@ -95,7 +95,8 @@ class CertificateFilesTest {
         Files.writeString(folder.resolve("all.pem"), all.replace("\n", "\r\n"));
         assertThatCode(builder("all.pem", "all.pem")::check).doesNotThrowAnyException();
         Files.writeString(folder.resolve("all.pem"), all, StandardCharsets.UTF_16LE);
-        assertThatCode(builder("all.pem", "all.pem")::check).doesNotThrowAnyException();
+        assertThatCode(builder("all.pem", "all.pem")::check)
+                .hasMessageContaining("it must be PEM text in ASCII or UTF-8");
     }
 
     @Test

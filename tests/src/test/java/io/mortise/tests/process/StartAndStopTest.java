@@ -27,6 +27,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -172,6 +173,18 @@ class StartAndStopTest {
                 new BrokerProcess(
                         directory.resolve("right"), config.formatted(plugin, key, right))) {
             assertThat(broker.launcher("config", "check")).contains("is valid");
+        }
+    }
+
+    @Test
+    void aLogConfigurationInUtf16IsReported(@TempDir Path directory) throws Exception {
+        try (var broker = new BrokerProcess(directory)) {
+            assertThat(broker.launcher("config", "check")).doesNotContain("logging.properties");
+            Path file = directory.resolve("conf/logging.properties");
+            Files.writeString(file, Files.readString(file), StandardCharsets.UTF_16);
+
+            assertThat(broker.launcher("config", "check"))
+                    .contains("logging.properties sets no 'handlers'", "ASCII or UTF-8");
         }
     }
 

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.config.ConfigText;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.listener.ListenerSettings.Pem;
 import io.mortise.kernel.runtime.WholeFile;
@@ -47,7 +48,7 @@ final class TlsFiles implements Supplier<Pem> {
 
     private String text(String path, String what) {
         try {
-            return ConfigText.decodedOrLatin1(WholeFile.read(paths.resolve(path)));
+            return new String(WholeFile.read(paths.resolve(path)), ISO_8859_1);
         } catch (IOException unreadable) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,

@@ -85,14 +85,6 @@ class SignedPluginsTest {
     }
 
     @Test
-    void aKeyInUtf16IsTrusted() throws Exception {
-        Path key = data.resolve("keys/acme.pem");
-        Files.writeString(key, Files.readString(key), StandardCharsets.UTF_16);
-
-        assertThat(broker.install(bundle, sign(acme, bundle)).signer()).isEqualTo("acme");
-    }
-
-    @Test
     void anUpgradeIsJudgedByItsOwnSignature() throws Exception {
         broker.install(bundle, sign(acme, bundle));
         byte[] next = EchoBundles.echo("echo", "2.0.0").bytes();

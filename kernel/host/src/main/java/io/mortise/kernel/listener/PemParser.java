@@ -159,7 +159,7 @@ public final class PemParser {
             throw new IllegalArgumentException(
                     "has no line '-----BEGIN "
                             + kind
-                            + "-----'; it must be PEM text"
+                            + "-----'; it must be PEM text in ASCII or UTF-8"
                             + (pem.equals(text) ? "" : " that is not commented out"));
         }
         return blocks;

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-import io.mortise.kernel.config.ConfigText;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
@@ -14,11 +13,11 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
 import java.security.spec.X509EncodedKeySpec;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +76,7 @@ public record TrustedKeys(FileLayer files, String directory, String title) {
         int begin = pem.indexOf(BEGIN);
         int end = pem.indexOf(END);
         if (begin < 0 || end < begin) {
-            throw new IllegalArgumentException("it lacks " + BEGIN);
+            throw new IllegalArgumentException("it lacks " + BEGIN + " in ASCII or UTF-8");
         }
         String body = pem.substring(begin + BEGIN.length(), end);
         byte[] der = Base64.getMimeDecoder().decode(body);
@@ -88,7 +87,7 @@ public record TrustedKeys(FileLayer files, String directory, String title) {
         try (StorageFile file = files.open(path, OpenMode.READ)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MAX_BYTES, file.size()));
             file.read(bytes, 0);
-            return ConfigText.decodedOrLatin1(Arrays.copyOf(bytes.array(), bytes.position()));
+            return new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
         }
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 
 import io.mortise.kernel.config.UsersFile.NewUser;
 
@@ -49,14 +48,6 @@ final class UsersFileTest {
         assertThatThrownBy(
                         () -> read("rules:\n- {effect: deny, principal: 'User:*', " + fields + "}"))
                 .hasMessageContainingAll("users.yaml line 2", message);
-    }
-
-    @Test
-    void refusesASecretInUtf16WithoutAByteOrderMark() throws Exception {
-        Files.writeString(conf.resolve("unmarked"), "secret\r\n", UTF_16LE);
-
-        assertThatThrownBy(() -> withPassword("${file:unmarked}"))
-                .hasMessageContaining("is not UTF-8 text");
     }
 
     @Test

@@ -39,7 +39,7 @@ final class KeyReader {
     private static final Logger LOG = LoggerFactory.getLogger(KeyReader.class);
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN (PUBLIC KEY|CERTIFICATE)-----([^-]+)-----END \\1-----");
-    private static final String INVALID = "the content is not a valid JWKS or PEM key: ";
+    private static final String INVALID = "the content is not a valid JWKS or PEM key in UTF-8: ";
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "Ed25519");
 
     /** The X.509 prefix that precedes the 32 bytes of an Ed25519 key (RFC 8410, 4). */
@@ -73,9 +73,6 @@ final class KeyReader {
      * @throws IOException if the text is not a key set
      */
     static KeySet read(String text, boolean local) throws IOException {
-        if (text.indexOf(0) >= 0) {
-            throw new IOException("it is not UTF-8 text: save it as UTF-8");
-        }
         // Some issuers repeat their keys as PEM in further members of a JWKS.
         boolean isJwks = text.stripLeading().startsWith("{") && text.contains("\"kty\"");
         if (!isJwks && PemText.isWithdrawn(text) && (local || !text.isBlank())) {

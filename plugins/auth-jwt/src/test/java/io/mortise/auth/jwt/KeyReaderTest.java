@@ -24,6 +24,6 @@ final class KeyReaderTest {
     @Test
     void namesTheEncodingOfAFileInUtf16() {
         assertThatThrownBy(() -> KeyReader.read(new String(KEYS.getBytes(UTF_16), UTF_8), true))
-                .hasMessageContaining("is not UTF-8 text");
+                .hasMessageContaining("key in UTF-8");
     }
 }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.peer;
 
-import io.mortise.kernel.config.ConfigText;
 import io.mortise.kernel.listener.PemParser;
 import io.mortise.kernel.runtime.WholeFile;
 import io.mortise.spi.Reason;
@@ -13,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -59,7 +59,7 @@ public final class ClusterKey {
      */
     public static ClusterKey load(Path file) {
         try {
-            String pem = ConfigText.decodedOrLatin1(WholeFile.read(file));
+            String pem = new String(WholeFile.read(file), StandardCharsets.UTF_8);
             X509Certificate[] all = PemParser.certificates(pem);
             X509Certificate certificate = all[0];
             // A certificate without a key may be an issuer's, which must not be trusted.

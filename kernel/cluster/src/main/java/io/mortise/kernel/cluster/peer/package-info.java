@@ -8,7 +8,7 @@
  * the number of connections and the time that a connection may be silent are limited ({@code
  * PeerLinkTest}).
  *
- * <p>Imports {@code config}, {@code listener}, {@code metadata}, {@code runtime}.
+ * <p>Imports {@code listener}, {@code metadata}, {@code runtime}.
  */
 @NullMarked
 package io.mortise.kernel.cluster.peer;

@@ -21,8 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import javax.net.ssl.SSLException;
@@ -35,15 +33,6 @@ final class ClusterKeyTest {
     @Test
     void toleratesAByteOrderMarkAndCrLf() throws Exception {
         assertThat(TestKeys.load(directory, "\uFEFF" + FIRST.replace("\n", "\r\n"))).isNotNull();
-    }
-
-    @Test
-    void readsUtf16() throws Exception {
-        Path file =
-                Files.writeString(directory.resolve("wide.key"), FIRST, StandardCharsets.UTF_16);
-
-        assertThat(ClusterKey.load(file).fingerprints())
-                .isEqualTo(TestKeys.load(directory, FIRST).fingerprints());
     }
 
     @Test

@@ -3,11 +3,7 @@
 package io.mortise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,15 +13,8 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-final class FileTextTest {
+final class SignatureFileTest {
     @TempDir private Path folder;
-
-    @Test
-    void refusesUtf16WithoutAByteOrderMark() throws IOException {
-        Path file = Files.writeString(folder.resolve("password"), "secret\r\n", UTF_16LE);
-
-        assertThatThrownBy(() -> FileText.read(file)).hasMessageContaining("is not UTF-8 text");
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})

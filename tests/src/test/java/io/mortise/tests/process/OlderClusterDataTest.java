@@ -111,6 +111,7 @@ class OlderClusterDataTest {
                         OlderDataTest.NO_EXPIRY + OlderDataTest.CONFIG,
                         ELECTION_TIMEOUT)) {
             cluster.start().awaitVoters(2);
+            cluster.stop(0); // After a kill of the active node, all messages count as redelivered.
             cluster.loseDisk(0);
 
             BrokerProcess active = ready(cluster, cluster.awaitActive());

@@ -56,7 +56,10 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
                         });
         try {
             ctx.executor().execute(rest::tell);
-            ctx.executor().schedule(() -> ctx.close(), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            var timeout =
+                    ctx.executor()
+                            .schedule(() -> ctx.close(), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            channel.closeFuture().addListener(_ -> timeout.cancel(false));
         } catch (RejectedExecutionException loopEnds) {
             ctx.close();
         }

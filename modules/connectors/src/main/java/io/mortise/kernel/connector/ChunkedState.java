@@ -5,6 +5,9 @@ package io.mortise.kernel.connector;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.connector.ProcessorMemory.Reservation;
+import io.mortise.kernel.connector.state.ChunkEntry;
+import io.mortise.kernel.connector.state.ChunkIndex;
+import io.mortise.kernel.connector.state.StateText;
 import io.mortise.kernel.position.Chunks;
 
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,8 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.ProcessorMemory.Reservation;
+import io.mortise.kernel.connector.state.ChunkIndex;
+import io.mortise.kernel.connector.state.StateText;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Output;

@@ -4,11 +4,11 @@
  * Runs connectors. Their definitions are stored in the metadata, and plugins implement their tasks.
  * This package reads the log for the tasks, retries failures with backoff and writes dead letters.
  *
- * <p>Imports {@code connector.convert}, {@code connector.settings}, {@code connector.transform},
- * {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code delivery.publish},
- * {@code delivery.read}, {@code metadata}, {@code metrics}, {@code partition}, {@code
- * partition.settings}, {@code position}, {@code record}, {@code routing}, {@code runtime} and
- * {@code topic}.
+ * <p>Imports {@code connector.convert}, {@code connector.settings}, {@code connector.state}, {@code
+ * connector.transform}, {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code
+ * delivery.publish}, {@code delivery.read}, {@code metadata}, {@code metrics}, {@code partition},
+ * {@code partition.settings}, {@code position}, {@code record}, {@code routing}, {@code runtime}
+ * and {@code topic}.
  *
  * <ul>
  *   <li>A sink that stores its positions in the external system writes each record exactly once,

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.kernel.connector;
+package io.mortise.kernel.connector.state;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One entry in a chunk of a {@link ChunkedState}: {@code LENGTH:KEYLENGTH:VALUE}, with a value
+ * One entry in a chunk of a {@code ChunkedState}: {@code LENGTH:KEYLENGTH:VALUE}, with a value
  * length of -1 for a deletion. Keys and values are {@linkplain StateText#pack packed}.
  */
-record ChunkEntry(
+public record ChunkEntry(
         String chunk, int start, int keyStart, int keyLength, int valueStart, int valueLength) {
     private static final char SEPARATOR = ':';
     private static final int DELETED = -1;
 
-    static void write(StringBuilder chunk, String key, @Nullable String value) {
+    public static void write(StringBuilder chunk, String key, @Nullable String value) {
         chunk.append(key.length()).append(SEPARATOR).append(key);
         if (value == null) {
             chunk.append(DELETED).append(SEPARATOR);
@@ -25,7 +25,7 @@ record ChunkEntry(
         }
     }
 
-    static ChunkEntry read(String chunk, int start) {
+    public static ChunkEntry read(String chunk, int start) {
         int keyStart = chunk.indexOf(SEPARATOR, start) + 1;
         int keyLength = Integer.parseInt(chunk, start, keyStart - 1, 10);
         int valueStart = chunk.indexOf(SEPARATOR, keyStart + keyLength) + 1;
@@ -41,7 +41,7 @@ record ChunkEntry(
         return entries;
     }
 
-    String key() {
+    public String key() {
         return chunk.substring(keyStart, keyStart + keyLength);
     }
 
@@ -54,11 +54,11 @@ record ChunkEntry(
     }
 
     /** Must not be called for a deletion. */
-    String value() {
+    public String value() {
         return chunk.substring(valueStart, valueStart + valueLength);
     }
 
-    int length() {
+    public int length() {
         return valueStart + Math.max(0, valueLength) - start;
     }
 }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.kernel.connector;
+package io.mortise.kernel.connector.state;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /** Converts the keys and values of a processor's state to their stored forms, without loss. */
-final class StateText {
+public final class StateText {
     /** Matches unpaired surrogates, which UTF-8 cannot store, and the escape character. */
     private static final Pattern UNSTORABLE = Pattern.compile("[\\p{Cs}\\uFFFF]");
 
@@ -18,7 +18,7 @@ final class StateText {
 
     private StateText() {}
 
-    static String escape(String text) {
+    public static String escape(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) >= Character.MIN_SURROGATE) {
                 return UNSTORABLE
@@ -30,7 +30,7 @@ final class StateText {
         return text;
     }
 
-    static String unescape(String text) {
+    public static String unescape(String text) {
         return text.indexOf(ESCAPE) < 0
                 ? text
                 : ESCAPED.matcher(text)
@@ -41,7 +41,7 @@ final class StateText {
      * Returns one character for each UTF-8 byte of the escaped text. A single character above
      * U+00FF would double the heap of a whole chunk.
      */
-    static String pack(String text) {
+    public static String pack(String text) {
         byte[] bytes = escape(text).getBytes(UTF_8);
         return bytes.length == text.length() ? text : new String(bytes, ISO_8859_1);
     }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.kernel.connector;
+package io.mortise.kernel.connector.state;
 
 import static java.util.Objects.requireNonNull;
 
@@ -21,12 +21,12 @@ import java.util.Set;
  * It is a hash table of locations with linear probing, and has no object for an entry: keys and
  * values are decoded when they are read. Not thread-safe.
  */
-final class ChunkIndex extends AbstractMap<String, String> {
+public final class ChunkIndex extends AbstractMap<String, String> {
     /** A location is a chunk's number, which is positive, followed by this many bits of offset. */
     private static final int OFFSET_BITS = 18;
 
     /** Every entry starts below this offset of its chunk. */
-    static final int MAX_OFFSET = 1 << OFFSET_BITS;
+    public static final int MAX_OFFSET = 1 << OFFSET_BITS;
 
     private static final long FREE = 0;
     private static final int MIN_SLOTS = 16;
@@ -40,12 +40,12 @@ final class ChunkIndex extends AbstractMap<String, String> {
     private int size;
     private long liveBytes;
 
-    ChunkIndex(long seed) {
+    public ChunkIndex(long seed) {
         this.seed = seed;
     }
 
     /** Returns a map that later changes do not affect. It shares the chunks. */
-    Map<String, String> snapshot() {
+    public Map<String, String> snapshot() {
         var copy = new ChunkIndex(seed);
         copy.chunks.putAll(chunks);
         copy.locations = locations.clone();
@@ -55,7 +55,7 @@ final class ChunkIndex extends AbstractMap<String, String> {
     }
 
     /** Applies the entries of the next chunk. */
-    void addChunk(long number, String chunk) {
+    public void addChunk(long number, String chunk) {
         chunks.put(number, chunk);
         for (ChunkEntry entry : ChunkEntry.readAll(chunk)) {
             apply(entry, location(number, entry));
@@ -63,23 +63,23 @@ final class ChunkIndex extends AbstractMap<String, String> {
     }
 
     /** Forgets and returns a chunk that has no live entries. */
-    String removeChunk(long number) {
+    public String removeChunk(long number) {
         return requireNonNull(chunks.remove(number));
     }
 
-    String chunk(long number) {
+    public String chunk(long number) {
         return requireNonNull(chunks.get(number));
     }
 
     /** Returns the entries of a chunk that hold the current values of their keys. */
-    List<ChunkEntry> liveEntries(long number) {
+    public List<ChunkEntry> liveEntries(long number) {
         return ChunkEntry.readAll(chunk(number)).stream()
                 .filter(entry -> locationOf(entry.key()) == location(number, entry))
                 .toList();
     }
 
     /** Returns the length of all live entries. */
-    long liveBytes() {
+    public long liveBytes() {
         return liveBytes;
     }
 

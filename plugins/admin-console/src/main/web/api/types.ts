@@ -15,7 +15,7 @@ export type Answer<Id extends keyof operations> = operations[Id]["responses"] ex
   ? Body
   : never;
 
-/** The document has rates as optional because earlier releases lack them. */
+/** Rates come from the feature `operations`, which the console requires. */
 export type Rated<Row> = Row & { rates: Rates };
 
 export type Decoded = Answer<"decodeValues">["results"][number];

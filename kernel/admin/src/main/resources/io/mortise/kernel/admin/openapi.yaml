@@ -909,10 +909,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [version, clusterId, node, nodes, metadata, topics, users, rules, connectors]
+                required: [version, features, clusterId, node, nodes, metadata, topics, users, rules, connectors]
                 properties:
                   version: {type: string}
-                  features: {type: array, items: {type: string}, description: The optional features that this node has. Earlier releases omit it.}
+                  features: {type: array, items: {type: string}, description: The optional features that this node has.}
                   clusterId: {type: string}
                   node: {$ref: '#/components/schemas/Node'}
                   nodes: {type: array, items: {$ref: '#/components/schemas/Node'}}

@@ -79,12 +79,14 @@ final class TlsChoice extends SslClientHelloHandler<SslContext> {
             while (extensions.isReadable()) {
                 int type = extensions.readUnsignedShort();
                 ByteBuf body = extensions.readSlice(extensions.readUnsignedShort());
-                if (type == MAX_FRAGMENT_LENGTH_EXTENSION) {
-                    return true;
-                } else if (type == SUPPORTED_GROUPS_EXTENSION) {
-                    hasGroup = offersAny(body, GROUPS);
-                } else if (type == SIGNATURE_ALGORITHMS_EXTENSION) {
-                    hasSignature = offersAny(body, boringSsl.signatureSchemes());
+                switch (type) {
+                    case MAX_FRAGMENT_LENGTH_EXTENSION -> {
+                        return true;
+                    }
+                    case SUPPORTED_GROUPS_EXTENSION -> hasGroup = offersAny(body, GROUPS);
+                    case SIGNATURE_ALGORITHMS_EXTENSION ->
+                            hasSignature = offersAny(body, boringSsl.signatureSchemes());
+                    default -> {}
                 }
             }
             return !hasGroup || !hasSignature;

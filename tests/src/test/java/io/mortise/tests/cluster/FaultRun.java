@@ -119,8 +119,7 @@ final class FaultRun implements AutoCloseable {
 
     /** Waits until all clients have made progress after the fault, and prints how long it took. */
     void awaitProgress(Fault fault) throws InterruptedException {
-        awaitPublishers(fault);
-        awaitDeliveries(fault);
+        awaitProgress(fault, _ -> true);
         var text = new StringBuilder("Seconds after " + fault.description());
         text.append(" to the next acknowledgement and delivery:\n");
         for (Workload workload : workloads) {
@@ -144,15 +143,17 @@ final class FaultRun implements AutoCloseable {
     void awaitFurtherProgress() throws InterruptedException {
         var now =
                 new Fault("the recovery from " + faults.getLast().description(), System.nanoTime());
-        awaitPublishers(now);
-        awaitDeliveries(now);
+        awaitProgress(now, _ -> true);
     }
 
-    private void awaitDeliveries(Fault fault) throws InterruptedException {
+    /** Waits for the progress of all publishers, and of the consumers of the selected topics. */
+    void awaitProgress(Fault fault, Predicate<String> consumed) throws InterruptedException {
+        awaitPublishers(fault);
         awaitAll(
                 "deliveries after " + fault.description(),
                 it ->
                         !it.consumesLive()
+                                || !consumed.test(it.topic())
                                 || HistoryChecker.nextDeliveryNanos(it.history(), fault)
                                         .isPresent());
     }

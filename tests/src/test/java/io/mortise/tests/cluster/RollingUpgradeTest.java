@@ -193,7 +193,10 @@ class RollingUpgradeTest {
             throws Exception {
         run.beginBurst();
         cluster.stop(id);
-        run.awaitProgress(run.recordFault("the stop of node " + id));
+        var stop = run.recordFault("the stop of node " + id);
+        // 0.9.0 advertises a stopped member, so a share consumer that uses it awaits its return.
+        boolean advertised = cluster.node(cluster.awaitActive()).home().equals(previous);
+        run.awaitProgress(stop, topic -> !(advertised && topic.equals("kafka-share")));
         cluster.node(id).installFrom(home);
         cluster.restart(id);
         if (id < cluster.size()) {
@@ -201,6 +204,7 @@ class RollingUpgradeTest {
         } else {
             cluster.await("broker node " + id, cluster.node(id)::ready);
         }
+        run.awaitProgress(stop);
     }
 
     private static Path previousRelease(Path folder) throws IOException, InterruptedException {

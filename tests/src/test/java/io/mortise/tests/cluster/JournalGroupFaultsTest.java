@@ -186,11 +186,14 @@ class JournalGroupFaultsTest extends JournalFixture {
         write("more", 100);
         int survivor = first.nodes.passive();
         Await.until("the survivor's copy", () -> first.holds(survivor, "<more99>"));
+        // It must not inherit the leadership: it would reopen when that ends, and not answer.
+        first.nodes.stop(survivor);
         for (int id : EmbeddedCluster.NODES) {
             if (id != survivor) {
                 first.nodes.loseDisk(id);
             }
         }
+        first.nodes.start(survivor);
         first.await("unavailable");
         cluster.run("topic config t --set write.path=members");
         cluster.stopNodes();

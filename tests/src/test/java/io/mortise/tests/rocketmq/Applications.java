@@ -39,6 +39,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 
 import java.lang.reflect.Method;
@@ -147,9 +148,18 @@ public final class Applications implements AutoCloseable {
     }
 
     public void usesTls() throws Exception {
-        SendResult sent =
-                clients.start(new DefaultMQProducer("p"), it -> it.setUseTLS(true))
-                        .send(message("encrypted"));
+        DefaultMQProducer producer =
+                clients.start(new DefaultMQProducer("p"), it -> it.setUseTLS(true));
+        // A send waits a fixed 3 s for the client's periodic route update, which includes the first
+        // handshake of this JVM. This request has a timeout of its own.
+        var request =
+                RemotingCommand.createRequestCommand(RequestCode.GET_BROKER_CLUSTER_INFO, null);
+        producer.getDefaultMQProducerImpl()
+                .getMqClientFactory()
+                .getMQClientAPIImpl()
+                .getRemotingClient()
+                .invokeSync(null, request, TIMEOUT_MILLIS);
+        SendResult sent = producer.send(message("encrypted"));
         assertThat(clients.read(name, name).next().getMsgId()).isEqualTo(sent.getMsgId());
     }
 

@@ -24,7 +24,6 @@ import javax.net.ssl.SSLException;
  * 4), which only it sends.
  */
 final class TlsChoice extends SslClientHelloHandler<SslContext> {
-    private static final int MAX_BUFFERED_BYTES = 128 << 10;
     private static final int VERSION_AND_RANDOM_BYTES = 34;
     private static final int MAX_FRAGMENT_LENGTH_EXTENSION = 1;
     private static final int SUPPORTED_GROUPS_EXTENSION = 10;
@@ -43,7 +42,7 @@ final class TlsChoice extends SslClientHelloHandler<SslContext> {
      * @param next adds the handlers that follow TLS
      */
     TlsChoice(SslContext jdk, TlsContexts.BoringSsl boringSsl, Runnable next) {
-        super(MAX_BUFFERED_BYTES);
+        super(TlsHandshakes.MAX_BUFFERED_BYTES);
         this.jdk = jdk;
         this.boringSsl = boringSsl;
         this.next = next;
@@ -52,7 +51,7 @@ final class TlsChoice extends SslClientHelloHandler<SslContext> {
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
             throws Exception {
-        if (in.readableBytes() > MAX_BUFFERED_BYTES) {
+        if (in.readableBytes() > TlsHandshakes.MAX_BUFFERED_BYTES) {
             in.skipBytes(in.readableBytes());
             throw new SSLException("the client sent too much before the handshake");
         }

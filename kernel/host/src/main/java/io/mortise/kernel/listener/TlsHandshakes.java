@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  * event loop, which therefore begins one handshake for each round of I/O.
  */
 final class TlsHandshakes {
+    /** The most input that is buffered for a connection while its handshake waits. */
+    static final int MAX_BUFFERED_BYTES = 128 << 10;
+
     private static final Executor THREADS = new BackgroundThreads("mortise-handshake").pooled();
 
     /** The handshakes that wait for the current event loop. The first one is scheduled. */
@@ -39,19 +42,9 @@ final class TlsHandshakes {
 
     /** Returns the handler for a new connection. */
     static SslHandler newHandler(SslContext context, Channel channel) {
-        if (context instanceof OpenSslContext) {
-            return context.newHandler(channel.alloc());
-        }
-        return context.newHandler(
-                channel.alloc(),
-                task ->
-                        THREADS.execute(
-                                () -> {
-                                    // Clients that have given up must not delay their own retries.
-                                    if (channel.isActive()) {
-                                        task.run();
-                                    }
-                                }));
+        return context instanceof OpenSslContext
+                ? context.newHandler(channel.alloc())
+                : new JdkTlsHandler(context, channel, THREADS);
     }
 
     /**

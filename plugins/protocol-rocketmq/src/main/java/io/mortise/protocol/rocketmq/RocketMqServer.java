@@ -45,12 +45,13 @@ final class RocketMqServer
     private final Remoting remoting;
     private final Handlers handlers;
     private final GroupViews groups;
-    private final OptionalTls tls = new OptionalTls();
+    private final OptionalTls tls;
     private final GrpcServer grpc;
     private final ConnectionSet<RemotingConnection> connections = new ConnectionSet<>();
     private final StartedParts parts = new StartedParts();
 
     RocketMqServer(ProtocolContext context) {
+        this.tls = new OptionalTls(context.scheduler()::execute);
         try {
             this.services = parts.add(Services.start(context));
             this.remoting = new Remoting(services, parts.add(new PopQueues(services)));
@@ -105,7 +106,7 @@ final class RocketMqServer
         accepted.channel()
                 .closeFuture()
                 .addListener(_ -> services.traffic().connections().decrementAndGet());
-        tls.add(accepted, null);
+        tls.add(accepted.channel(), null);
         accepted.channel().pipeline().addLast(connection);
     }
 

@@ -52,7 +52,7 @@ public final class GrpcServer implements Registration {
                             services.traffic().connections().decrementAndGet();
                             client.closed();
                         });
-        tls.add(connection, "h2");
+        tls.add(channel, "h2");
         channel.pipeline().addLast(client);
     }
 

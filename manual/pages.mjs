@@ -49,7 +49,6 @@ const files = [
   FRONT_PAGE,
   "CHANGELOG.md",
   "bench/RESULTS.md",
-  "bench/FEATURES.md",
   "bench/soak.svg",
   ...filesBelow(path.join(ROOT, "docs")).map((it) => path.relative(ROOT, it)),
   ...fs.readdirSync(path.join(ROOT, "plugins")).map((it) => `plugins/${it}/README.md`),

@@ -70,7 +70,7 @@ link() {
         pairs "${loads[$codec]}" copy_backlog $codec
         space[$codec]=$(ratio "$(topic_bytes "127.0.0.1:$kafka_port" mortise-$codec)" "$(topic_bytes $source_address mortise-$codec)")
     done
-    heading Links "A backlog of $(grouped "$records") JSON records of 500 B in 4 partitions is copied from $(kafka_version) to the same Mortise with the durability \`DISK\`, by one task. The link has its defaults, and compresses with zstd. MirrorMaker 2 has batches of 128 KB and does not compress. CPU includes Mortise on both sides; the last columns compare the whole of Mortise with MirrorMaker's process alone."
+    heading Links "A backlog of $(grouped "$records") JSON records of 500 B in 4 partitions is copied from $(kafka_version) to the same Mortise with the durability \`DISK\`, by one task. The link has its defaults, and keeps the codec of its source. MirrorMaker 2 has batches of 128 KB and does not compress. CPU includes Mortise on both sides; the last columns compare the whole of Mortise with MirrorMaker's process alone."
     compare "MirrorMaker 2" 'rate:records/s:more|cpu_us:CPU, µs:less|own_us:CPU of the copying process, µs:less'
     printf "\nThe link's copy takes %s of the space of the uncompressed source, and %s of the one with zstd.\n" "${space[none]}" "${space[zstd]}"
     for side in "$pid" "$mirror" "$kafka"; do kill_pid "$side"; done

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Prints the figures of journal groups for bench/FEATURES.md. The object store is a directory. */
+/** Prints the figures of journal groups for bench/RESULTS.md. The object store is a directory. */
 @Tag("system")
 @Tag("deep")
 class JournalLoadTest {

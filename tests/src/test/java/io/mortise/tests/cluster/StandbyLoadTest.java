@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
 
 import javax.net.ServerSocketFactory;
 
-/** Prints the figures of a standby for bench/FEATURES.md. */
+/** Prints a standby's lag, its effect on acknowledgements, and the time of a promotion. */
 @Tag("deep")
 class StandbyLoadTest {
     private static final int DELAY_MILLIS = 100;

@@ -41,8 +41,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Prints the figures of frames and packs for bench/FEATURES.md. Each node reaches MinIO through a
- * link of its own, with 100 ms added to each request.
+ * Prints the figures of frames and packs. Each node reaches MinIO through a link of its own, with
+ * 100 ms added to each request.
  */
 @Tag("system")
 @Tag("deep")

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Prints the figures of the schema registry for bench/FEATURES.md. */
+/** Prints the CPU time of the schema registry's look-ups and checks. */
 @Tag("system")
 @Tag("deep")
 class RegistryLoadTest {
